@@ -3,6 +3,7 @@ package page_test
 import (
 	"encoding/json/v2"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -35,13 +36,13 @@ func TestTheFormOfAnAutomationFoldsWhatIsOptional(t *testing.T) {
 
 	u := visit(t, p, "/automations/"+drip.ID+"?edit=1")
 	u.find("field", "text")
-	u.sees("data: copies; only if data.on; continues if it fails", "answered by ada", "description: Reminds once")
+	u.sees("data: copies; only if data.on; continues if it fails", "ada (no such user)", "description: Reminds once")
 	u.screenshots("folded")
 
 	var labels string
 	u.evaluate(`[...document.querySelectorAll("main form :is(input, select, textarea)")].filter(field => field.checkVisibility())
 		.map(field => field.ariaLabel ?? field.closest("label").firstChild.textContent).join(", ")`, &labels)
-	const want = "Name, Name of the step, What it does, What runs, to, text, Name of the step, What it does, Signals, For at most, " +
+	const want = "Name, Name of the step, What it does, What runs, to, text, Name of the step, What it does, Signals, For at most, Who may answer, " +
 		"Name of the step, What it does, Run this step, What runs, to, text"
 	if labels != want {
 		t.Errorf("the form shows the fields %q, want %q", labels, want)
@@ -57,12 +58,15 @@ func TestTheFormOfAnAutomationFoldsWhatIsOptional(t *testing.T) {
 
 	// The node refuses a folded field.
 	u.unfoldStep(2)
-	u.fill("Who may answer", "{{ data.boss")
+	u.fill("Approvers from the data", "adda")
+	u.click("Save")
+	u.sees("“adda” is not an expression")
+	u.fill("Approvers from the data", "{{ data.boss")
 	u.click("More answered by")
 	u.until("step 2 is folded", "!"+stepFold(2)+".open")
 	u.click("Save")
-	u.hasFocus("[name=step-1-by]", "")
-	u.fill("Who may answer", "ada")
+	u.hasFocus("[name=step-1-by_expression]", "")
+	u.fill("Approvers from the data", "{{ max(data.a, data.b) }}")
 
 	// The browser refuses a folded field.
 	u.click("More data: copies")
@@ -86,9 +90,56 @@ func TestTheFormOfAnAutomationFoldsWhatIsOptional(t *testing.T) {
 	u.hears("Drip is saved")
 
 	const data = `{"to":"bob","text":"Hello","copies":3}`
-	if got := must(c.Automations().Get(patient(t), drip.ID))(t).Steps[0].Data; string(got) != data {
+	steps := must(c.Automations().Get(patient(t), drip.ID))(t).Steps
+	if got := steps[0].Data; string(got) != data {
 		t.Errorf("the step has the data %s, want %s", got, data)
 	}
+	if got := steps[1].Wait.By; !slices.Equal(got, []string{"ada", "{{ max(data.a, data.b) }}"}) {
+		t.Errorf("the approvers are %q", got)
+	}
+}
+
+// A user puts an approval before a stored step, and adds another step. A refusal skips both.
+func TestADeclinedRequestIsNotCarriedOut(t *testing.T) {
+	p, c := startNode(t)
+	createGreets(t, c)
+	refund := createAutomation(t, c, `{"name": "Refund", "steps": [{"name": "pay", "function": "greets"}]}`)
+
+	u := visit(t, p, "/automations/"+refund.ID+"?edit=1")
+	u.click("Add a wait")
+	u.hasFocus("[name=step-1-name]", "")
+	u.write("lead")
+	u.unfoldStep(2)
+	u.click("Move up step 2")
+	u.click("Add a wait")
+	u.hasFocus("[name=step-2-name]", "")
+	u.write("rest")
+	u.choose("What it does", "Wait for a signal")
+	u.fill("Signals", "declined, approved")
+	u.fill("How long", "1d")
+	u.choose("Who may answer", "admin")
+	u.find("control", "Remove admin")
+	u.screenshots("approval")
+	u.click("Save")
+	u.hears("Refund is saved")
+
+	run := must(c.RunAutomation(patient(t), api.Call{ID: refund.ID}))(t)
+	u.run(chromedp.Navigate("http://" + p.HTTP + "/runs/" + run.ID))
+	u.click("Send “declined”…")
+	u.click("Send")
+	u.sees("steps.lead.result == 'approved' is false")
+
+	steps := must(c.GetRun(patient(t), run.ID))(t).Steps
+	if len(steps) != 3 || steps[1].Status != api.Skipped || steps[2].Status != api.Skipped {
+		t.Errorf("the steps are %+v, want two skipped ones after the wait", steps)
+	}
+
+	u.run(chromedp.Navigate("http://" + p.HTTP + "/automations/" + refund.ID + "?edit=1"))
+	u.click("Remove step 3")
+	u.choose("Run this step", "always")
+	u.click("Save")
+	u.hasFocus("[name=step-1-branch]", "")
+	u.sees(`no step reads the answer to "lead"`)
 }
 
 // Somebody fills in the parameters of a step, forgets one and is warned. The link that the step sends leads to the
@@ -122,8 +173,7 @@ func TestAStepOffersTheParametersOfItsFunction(t *testing.T) {
 	}
 	u.fill("to", "007")
 	u.fill("How long", "{{ data.seconds }}s")
-	u.unfoldStep(2)
-	u.fill("Who may answer", "admin, ada")
+	u.choose("Who may answer", "admin")
 	u.click("a day before")
 	u.screenshot("form")
 	u.click("Save")
@@ -135,7 +185,7 @@ func TestAStepOffersTheParametersOfItsFunction(t *testing.T) {
 	u.fill("text", "{{ run.link }}")
 	u.screenshot("form on a phone")
 	u.click("Save")
-	u.sees("Last runs", "007", "{{ run.link }}", "{{ data.seconds }}s", "from admin or ada")
+	u.sees("Last runs", "007", "{{ run.link }}", "{{ data.seconds }}s", "from admin")
 	const want = `{"copies":2,"to":"007","text":"{{ run.link }}"}`
 	if got := must(c.Automations().Get(patient(t), refund.ID))(t).Steps[0].Data; string(got) != want {
 		t.Errorf("the step has the data %s, want %s", got, want)

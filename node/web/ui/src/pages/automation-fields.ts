@@ -4,6 +4,7 @@ import { readRetry, readTarget } from "../fields"
 import { readMembers } from "../json-text"
 import { type Fields, json, readData, tryRead, visible } from "../parts"
 import type { Parameter, Step } from "../records"
+import { defaultBranch, type SignalWait } from "./automation-branches"
 
 /** What a step does. The waits are named as the fields of its wait. */
 export const doings = { run: "Run a function", for: "Wait for some time", until: "Wait until a time", signal: "Wait for a signal" }
@@ -12,7 +13,7 @@ export const doings = { run: "Run a function", for: "Wait for some time", until:
 export interface StepDraft {
   /** It stays the same when the step moves. */
   id: number
-  /** What was typed, also for what the step no longer does. */
+  /** What was typed, also for what the step no longer does. It has no when while the step follows the default. */
   fields: Fields
   /** The step as it is stored, for what the form does not show. */
   stored?: Step
@@ -23,13 +24,36 @@ export const newStep = (id: number, does = "run"): StepDraft => ({ id, fields: {
 /** The name of a step's field in the form. */
 export const nameIn = (step: StepDraft, field: string) => `step-${step.id}-${field}`
 
-export function draftOfStep(stored: Step, id: number): StepDraft {
+const isExpression = (text: string) => text.includes("{{")
+
+/** The entries of a list with commas. An expression may contain commas, too. */
+export const entriesOf = (text = "") => text.match(/(?:\{\{.*?\}\}|[^,])+/gs)?.map(entry => entry.trim()).filter(Boolean) ?? []
+
+function approverFields(by: string[] = []) {
+  return { by: by.filter(id => !isExpression(id)).join(", "), by_expression: by.filter(isExpression).join(", ") }
+}
+
+export const waitsOf = (steps: StepDraft[]): SignalWait[] =>
+  steps.map(step => ({ name: step.fields.name ?? "", signals: signalsOf(step), hasApprovers: !!(step.fields.by || step.fields.by_expression) }))
+
+export const conditionOf = (step: StepDraft, before: StepDraft[]) => step.fields.when ?? defaultBranch(waitsOf(before))
+
+/** A stored step that always runs stays so after its stored waits. It follows a question that somebody puts before it. */
+export function draftsOfSteps(stored: Step[]): StepDraft[] {
+  const drafts = stored.map(draftOfStep)
+  for (const [n, { fields }] of drafts.entries()) {
+    if (!fields.when && !defaultBranch(waitsOf(drafts.slice(0, n)))) delete fields.when
+  }
+  return drafts
+}
+
+function draftOfStep(stored: Step, id: number): StepDraft {
   const { wait, retry, data } = stored
   const fields = {
     name: stored.name, does: !wait ? "run" : wait.signal ? "signal" : wait.until ? "until" : "for", function: (stored.function ?? stored.automation)?.id,
     data: Object.keys(data ?? {}).length ? json(data) : "", each: stored.each, when: stored.when, timeout: stored.timeout, continue_on_error: stored.continue_on_error && "on",
     retry: retry?.max_attempts, backoff: retry?.backoff, multiplier: retry?.multiplier, max_backoff: retry?.max_backoff,
-    for: wait?.for ?? wait?.for_expression, until: wait?.until, signal: wait?.signal?.join(", "), patience: wait?.timeout, by: wait?.by?.join(", "),
+    for: wait?.for ?? wait?.for_expression, until: wait?.until, signal: wait?.signal?.join(", "), patience: wait?.timeout, ...approverFields(wait?.by),
   }
   return { id, stored, fields: Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, String(value || "")])) }
 }
@@ -45,7 +69,7 @@ export function signalsOf({ fields, stored }: StepDraft): string[] | undefined {
 /** The fields that each kind of step folds besides its condition, with the words that precede their values. */
 const optionalFields: Record<string, Fields> = {
   run: { each: "for each of", retry: "maximum attempts", timeout: "timeout", backoff: "first retry delay", multiplier: "backoff multiplier", max_backoff: "longest retry delay" },
-  signal: { by: "answered by" },
+  signal: { by_expression: "answered by" },
 }
 
 /** The names of the fields that the form folds. */
@@ -87,22 +111,32 @@ function dataWords(text: string, parameters: Parameter[] = []): string {
   return `data: ${keys.slice(0, keysMax).map(visible).join(", ")}${keys.length > keysMax ? ", …" : ""}`
 }
 
+function readApprovers(step: StepDraft): string[] | undefined {
+  const { by = "", by_expression: expressions = "" } = step.fields
+  const stored = approverFields(step.stored?.wait?.by)
+  if (by === stored.by && expressions === stored.by_expression) return step.stored?.wait?.by
+
+  const plain = entriesOf(expressions).find(entry => !isExpression(entry))
+  if (plain) throw new ApiError("invalid", `“${plain}” is not an expression: choose that user under “Who may answer”.`, nameIn(step, "by_expression"))
+
+  const all = [...entriesOf(by), ...entriesOf(expressions)]
+  return all.length ? all : undefined
+}
+
 function readWait(step: StepDraft): object {
   const { fields, stored } = step, does = fields.does!, text = fields[does]?.trim()
   if (!text) throw new ApiError("invalid", does === "signal" ? "Name a signal, such as replied." : does === "for" ? "Say how long, such as 3d." : "Say until when.", nameIn(step, does))
   const wait = { ...stored?.wait, for: undefined, for_expression: undefined, until: undefined, signal: undefined, timeout: undefined, by: undefined }
   if (does !== "signal") return { ...wait, [does]: text }
-  const users = fields.by?.trim()
-  const by = users === stored?.wait?.by?.join(", ") ? stored?.wait?.by : users ? users.split(",").map(id => id.trim()).filter(Boolean) : undefined
-  return { ...wait, signal: signalsOf(step), by, timeout: fields.patience?.trim() || undefined }
+  return { ...wait, signal: signalsOf(step), by: readApprovers(step), timeout: fields.patience?.trim() || undefined }
 }
 
 /** A step as the API takes it. JSON leaves out what is undefined. */
-export function readStep(step: StepDraft): object {
+export function readStep(step: StepDraft, before: StepDraft[]): object {
   const { fields } = step, text = (name: string) => fields[name]?.trim() || undefined
   const common = {
     ...step.stored, function: undefined, automation: undefined, data: undefined, each: undefined, retry: undefined, timeout: undefined, wait: undefined,
-    name: fields.name ?? "", when: text("when"), continue_on_error: !!fields.continue_on_error,
+    name: fields.name ?? "", when: conditionOf(step, before).trim() || undefined, continue_on_error: !!fields.continue_on_error,
   }
   if (fields.does !== "run") return { ...common, wait: readWait(step) }
   const wrong = ["retry", "multiplier"].find(name => !Number.isFinite(Number(fields[name] ?? "")))
@@ -115,13 +149,17 @@ export function readStep(step: StepDraft): object {
 
 /** The fields of the form by those of the API, where they differ. */
 const formFields: Record<string, string> = {
-  automation: "function", "wait.timeout": "patience", "wait.by": "by", "retry.backoff": "backoff", "retry.multiplier": "multiplier", "retry.max_backoff": "max_backoff",
+  automation: "function", "wait.timeout": "patience", "wait.by": "by_expression", "retry.backoff": "backoff", "retry.multiplier": "multiplier", "retry.max_backoff": "max_backoff",
 }
 
 /** Moves an error of the API, such as one of steps.2.wait.for, to the field of its step. */
 export function atStep(error: ApiError, steps: StepDraft[]): ApiError {
   const [list, place, field = "", within] = error.field.split(/[.[\]]+/), step = list === "steps" ? steps[Number(place)] : undefined
   if (!step) return error
+
+  const isMissingBranch = field === "when" && !step.fields.when
+  if (isMissingBranch) return new ApiError(error.code, error.message, nameIn(step, "branch"))
+
   const does = step.fields.does!, shown = does === "run" ? ["function", "data", "each", "retry", "timeout", "when"] : ["when"]
   const name = formFields[`${field}.${within}`] ?? formFields[field] ?? (field === "wait" ? does : shown.includes(field) ? field : "name")
   return new ApiError(error.code, error.message, nameIn(step, name))

@@ -6,19 +6,20 @@ import { DataEditor, RequiredData } from "../data-form"
 import { changed, draftOf, More, Options, TargetOptions, type Targets, useTargets, useUpdate } from "../fields"
 import { useKept } from "../kept"
 import { useParameters } from "../parameters"
-import { Field, Form, InputField, say, useHeading } from "../parts"
+import { Field, type Fields, Form, InputField, say, useHeading } from "../parts"
 import { goBack, replace, setQuery } from "../route"
+import { Approvers } from "./automation-approvers"
 import { branchesAfter } from "./automation-branches"
-import { atStep, doings, draftOfStep, foldedNames, foldedWords, isOfRequiredData, nameIn, newStep, readStep, signalsOf, type StepDraft } from "./automation-fields"
+import { atStep, conditionOf, doings, draftsOfSteps, entriesOf, foldedNames, foldedWords, isOfRequiredData, nameIn, newStep, readStep, type StepDraft, waitsOf } from "./automation-fields"
 import { keepNote } from "./code-note"
 
 interface Draft { name: string; description: string; steps: StepDraft[] }
 
-const read = ({ name, description, steps }: Draft) => ({ name, description, steps: steps.map(readStep) })
+const read = ({ name, description, steps }: Draft) => ({ name, description, steps: steps.map((step, n) => readStep(step, steps.slice(0, n))) })
 
 export function AutomationForm({ automation: latest }: { automation?: Automation }) {
   const [automation] = useState(latest) // as it was when the form opened
-  const [stored] = useState<Draft>(() => ({ name: automation?.name ?? "", description: automation?.description ?? "", steps: automation?.steps.map(draftOfStep) ?? [newStep(0)] }))
+  const [stored] = useState<Draft>(() => ({ name: automation?.name ?? "", description: automation?.description ?? "", steps: automation ? draftsOfSteps(automation.steps) : [newStep(0)] }))
   const [kept, keep] = useKept<Draft>(automation ? draftOf(automation) : "new automation")
   const [restored, setRestored] = useState(!!kept)
   const draft = kept ?? stored, { steps } = draft
@@ -99,8 +100,11 @@ interface StepProps {
 const untilExamples = ["2030-01-31T09:00:00Z", "a day before {{ data.due }}", "at 9:00 in {{ data.zone }}", "3 days before {{ data.due }} at 9:00 in Europe/Berlin"]
 
 function StepFields({ step, before, targets, error, change, remove, children }: StepProps) {
-  const { fields, stored } = step, { does } = fields
-  const set = (name: string, value: string) => change({ ...step, fields: { ...fields, [name]: value } })
+  const { stored } = step
+  const when = conditionOf(step, before)
+  const fields: Fields = { ...step.fields, when }
+  const { does } = fields
+  const set = (name: string, value: string) => change({ ...step, fields: { ...step.fields, [name]: value } })
   const bind = (name: string) => ({
     name: nameIn(step, name), onInput: (event: TargetedEvent<HTMLInputElement | HTMLSelectElement>) => set(name, event.currentTarget.value),
   })
@@ -116,8 +120,7 @@ function StepFields({ step, before, targets, error, change, remove, children }: 
   const atRequired = useMemo(() => isOfRequiredData(error, step, parameters), [error]) // it stays in place while the user types
   const foldedError = atRequired ? undefined : error
 
-  const branches = branchesAfter(before.map(other => ({ name: other.fields.name ?? "", signals: signalsOf(other) })))
-  const when = fields.when ?? ""
+  const branches = branchesAfter(waitsOf(before))
   return <fieldset class="step-fields" aria-label={`Step ${number}`}>
     <div class="head"><h2>Step {number}</h2><span class="grow" /><button type="button" aria-label={`Remove step ${number}`} onClick={remove}>Remove</button></div>
     <div class="pair">
@@ -125,7 +128,7 @@ function StepFields({ step, before, targets, error, change, remove, children }: 
       <Field label="What it does" name={nameIn(step, "does")}><select {...bind("does")}><Options of={doings} chosen={does} /></select></Field>
     </div>
     {branches.size > 0 && <Field label="Run this step" name={nameIn(step, "branch")}>
-      <select value={when} onInput={event => set("when", event.currentTarget.value)}>
+      <select name={nameIn(step, "branch")} value={when} onInput={event => set("when", event.currentTarget.value)}>
         <option value="">always</option>
         {[...branches].map(([condition, words]) => <option key={condition} value={condition}>{words}</option>)}
         {when && !branches.has(when) && <option value={when}>if {when}</option>}
@@ -145,10 +148,11 @@ function StepFields({ step, before, targets, error, change, remove, children }: 
       {input("signal", "Signals", "approved, declined", "The first one that comes ends the wait.")}
       {input("patience", "For at most", "no limit", "Such as 3d. Then the wait times out, and the run continues.")}
     </div>}
+    {does === "signal" && <Approvers name={nameIn(step, "by")} chosen={entriesOf(fields.by)} choose={ids => set("by", ids.join(", "))} hasOthers={!!fields.by_expression} />}
     <More error={foldedError} names={foldedNames(step)} contents={foldedWords(step, parameters, branches.size > 0)}>
       {does === "run" && <DataEditor key={fields.function} {...data} name={nameIn(step, "data")} error={foldedError} templates withoutRequired
         hint="Strings may contain expressions, such as {{ data.email }}." />}
-      {does === "signal" && input("by", "Who may answer", "any sender, editor or maintainer", <>Ids of users, such as <code>{"ada, {{ data.manager }}"}</code>.</>)}
+      {does === "signal" && input("by_expression", "Approvers from the data", "", <>An expression that gives ids of users, such as <code>{"{{ data.manager }}"}</code>.</>, true)}
       {input("when", "Only if", "always", <>A condition such as <code>steps.reply.result == 'approved'</code>.</>, true)}
       {does === "run" && <>
         {input("each", "For each of", "once", <>A list such as <code>data.customers</code>. Each run gets its element as <code>item</code>.</>, true)}

@@ -10,6 +10,7 @@ import { me, session } from "../session"
 import { useShowMore } from "../show-more"
 import { moment } from "../time"
 import { titleOf } from "../title"
+import { mainAnswer, no, yes } from "./answers"
 import type { RunStep, Wait } from "../records"
 
 /** The result of a step that has taken a signal. */
@@ -58,12 +59,9 @@ export function Answers({ run }: { run: Run }) {
   })}</>
 }
 
-const yes = /^(approved?|accept(ed)?|confirm(ed)?|grant(ed)?|yes|ok)$/i
-const no = /(^|[\W_])(declined?|reject(ed)?|den(y|ied)|refused?|cancel(l?ed)?|abort(ed)?|stop|not?)($|[\W_])/i
-
 /** A button for each signal. Belfry knows only their names: usual words get a colour, and else the first one stands out. */
 export function SignalButtons({ run, wait }: { run: Run; wait: Wait }) {
-  const names = wait.signals ?? [], main = names.find(name => yes.test(name)) ?? names.find(name => !no.test(name))
+  const names = wait.signals ?? [], main = mainAnswer(names)
   return <>{names.map(name => <span key={name} class={yes.test(name) ? "yes" : no.test(name) ? "no" : ""}>
     <Action main={name === main} danger={no.test(name)} act={() => askSignal(run, wait, name)}>Send “{name}”…</Action>
   </span>)}</>
