@@ -91,7 +91,7 @@ func TestRemovingTheExamplesEndsTheirWorkAndKeepsThatOfUsers(t *testing.T) {
 	ask("rule", "pause", `{"id": "Example: lead follow-up", "keep_messages": false}`)
 	ask("message", "send", `{"subject": "example.lead.created", "data": {"email": "dropped@example.com"}}`)
 
-	// The user adopts one example, gives its name to another function, and schedules a second example.
+	// The user renames one example, gives its name to another function, and schedules a second example.
 	ask("function", "update", `{"id": "Example: weekly report", "name": "Sales"}`)
 	ask("function", "create", `{"name": "Example: weekly report", "code": "def execute(current_user, **kwargs): pass"}`)
 	ask("item", "create", `{"key": "mine", "name": "Mine", "after": "30d", "function": "Example: refund approval", "data": {"order": "7", "amount": 1}}`)
@@ -107,22 +107,22 @@ func TestRemovingTheExamplesEndsTheirWorkAndKeepsThatOfUsers(t *testing.T) {
 	u.until("the Timeline has no row of a removed example", `document.querySelector("#chart .sheet") && !/deleted/.test(document.querySelector("#chart").innerText)`)
 	u.sees("0 failed")
 
-	if timeline := ask("run", "timeline", `{}`); strings.Contains(timeline, "sts_example") || strings.Contains(timeline, `"failed":1`) {
+	if timeline := ask("run", "timeline", `{}`); strings.Contains(timeline, "failing invoice") || strings.Contains(timeline, `"failed":1`) {
 		t.Errorf("the timeline has removed examples: %s", timeline)
 	}
 
 	for _, left := range []struct {
 		entity, filter string
 		want           int
-	}{{"function", `{}`, 2}, {"trigger", `{}`, 0}, {"rule", `{}`, 0}, {"run", `{"status": "Queued"}`, 0}} {
+	}{{"function", `{}`, 2}, {"trigger", `{}`, 1}, {"rule", `{}`, 0}, {"run", `{"status": "Queued"}`, 0}} {
 		if list := ask(left.entity, "list", left.filter); strings.Count(list, `"created_by"`) != left.want {
 			t.Errorf("want %d records in %s.list: %s", left.want, left.entity, list)
 		}
 	}
 }
 
-func TestLoadingTheExamplesContinuesAfterAnError(t *testing.T) {
-	p, _ := startNode(t)
+func TestLoadingTheExamplesContinuesAfterAnErrorAndChangedOnesStay(t *testing.T) {
+	p, c := startNode(t)
 	b, u := startBalancer(t, p)
 	u.run(chromedp.Navigate(b.url))
 
@@ -132,6 +132,26 @@ func TestLoadingTheExamplesContinuesAfterAnError(t *testing.T) {
 
 	b.repair()
 	u.loadExamples()
+
+	rewritten := "def execute(current_user, **kwargs): return 'mine'"
+	must(c.Functions().Update(patient(t), api.FunctionInput{ID: "Example: weekly report", Code: &rewritten}))(t)
+	must(c.Rules().Update(patient(t), api.RuleInput{ID: "Example: lead replied", When: new("event.email != ''")}))(t)
+
+	u.click("Remove the examples")
+	u.sees("“Example: lead follow-up” stays, because its rule was changed")
+	if rules := must(c.Ask(patient(t), "rule", "list", jsontext.Value(`{}`)))(t); strings.Count(string(rules), `"created_by"`) != 2 {
+		t.Errorf("want both rules of the changed example: %s", rules)
+	}
+
+	must(c.Rules().Delete(patient(t), api.Delete{ID: "Example: lead replied"}))(t)
+	u.click("Remove the examples")
+	u.hears("“Example: weekly report” stays, because it was changed")
+	u.until("no example is left", `!document.querySelector(".example")`)
+
+	schedule := must(c.Triggers().Get(patient(t), "Example: weekly report"))(t)
+	if f := must(c.Functions().Get(patient(t), schedule.Function.ID))(t); f.Code != rewritten {
+		t.Errorf("the schedule runs %q, want the user's code", f.Code)
+	}
 }
 
 func TestTheWelcomeHidesNoProblem(t *testing.T) {

@@ -23,8 +23,11 @@ export const newId = (kind: Kind) => idPrefixes[kind] + requestId()
 const isExampleId = (id: string) => Object.values(idPrefixes).some(prefix => id.startsWith(prefix))
 
 /** A user's record with the name of an example has another id. An example that a user has renamed belongs to that user. */
-export async function listExamples(kind: Kind, signal?: AbortSignal): Promise<Meta[]> {
-  const { records } = await askAll<Meta>(kind + ".list", { name: namePrefix }, signal)
+export async function listExamples<R extends Meta>(kind: Kind, signal?: AbortSignal): Promise<R[]> {
+  const { records } = await askAll<R>(kind + ".list", { name: namePrefix }, signal)
 
   return records.filter(({ id, name }) => isExampleId(id) && Object.values(names).includes(name))
 }
+
+/** Neither a run nor a pause modifies a function. A schedule or a rule is also modified by a pause. */
+export const isUnmodified = (record: Meta) => record.modified_date === record.created_date

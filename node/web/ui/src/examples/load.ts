@@ -7,7 +7,7 @@ import leadCode from "./lead_follow_up.py"
 import approvalCode from "./refund_approval.py"
 import reportCode from "./weekly_report.py"
 
-const description = "“Remove the examples” on the Timeline deletes this, with your changes. Rename it to keep it."
+const description = "“Remove the examples” on the Timeline deletes this, unless you change the example."
 const leadKey = leadKeyOf("{{ event.email }}")
 
 /** Returns the id of an example's record. It may exist already, after an interrupted attempt. */

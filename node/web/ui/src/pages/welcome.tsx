@@ -2,7 +2,7 @@
 import type { ComponentChildren } from "preact"
 import { useState } from "preact/hooks"
 import { ask, type Meta, type Page, type Run } from "../api"
-import { lead, leadKeyOf, leadSubjects, listExamples, names } from "../examples/identity"
+import { isUnmodified, lead, leadKeyOf, leadSubjects, listExamples, names } from "../examples/identity"
 import { useAnswer, useReloading } from "../live"
 import { Help } from "../manual"
 import { Action, say, StatusMark, statusOf } from "../parts"
@@ -76,13 +76,13 @@ const hints = {
 
 async function remove(): Promise<void> {
   const { removeExamples } = await import("../examples/remove")
-  await removeExamples()
+  const changed = await removeExamples()
 
-  say("The examples are removed")
+  say("The examples are removed" + changed.map(name => `. “${name}” stays, because it was changed`).join(""))
 }
 
 function Examples() {
-  const examples = useAnswer("function.list", {}, ["function"], (_name, _input, signal) => listExamples("function", signal)).value
+  const examples = useAnswer("function.list", {}, ["function"], (_name, _input, signal) => listExamples("function", signal)).value?.filter(isUnmodified)
   if (!examples?.length) return null
 
   return <div class="sheet pad before"><h2>Examples</h2>
