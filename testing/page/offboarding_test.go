@@ -54,6 +54,11 @@ func TestASuperuserHandsOverTheWorkOfAPerson(t *testing.T) {
 	u.sees("bob (editor)")
 	u.choose("Who takes over", "bob")
 	u.sees("bob gets: 1 approval")
+
+	n.ask("user.create", `{"id": "eve"}`)
+	n.ask("trigger.create", `{"name": "Other", "cron_schedule": "@yearly", "automation": "Refund"}`) // the Timeline reloads
+	u.until("the dialog outlasts its entry", `!document.querySelector(".undone") && document.querySelector("dialog[open]")`)
+	n.ask("user.delete", `{"id": "eve"}`)
 	u.click("Hand over")
 	u.until("nothing needs attention", `!document.querySelector(".undone")`)
 }

@@ -200,6 +200,24 @@ func TestThePageAsksBeforeItRunsAnOverdueItem(t *testing.T) {
 	u.sees("Late", "Completed")
 }
 
+func TestAFormStaysWhenItsItemRuns(t *testing.T) {
+	p, c := startNode(t)
+	createGreets(t, c)
+	item := must(c.Items().Create(patient(t), api.ItemInput{Name: new("Reminder"), Function: &api.RefInput{IDOrName: "greets"}, RunDateTime: new("2100-01-01T00:00:00Z")}))(t)
+
+	u := visit(t, p, "/items/"+item.ID+"?edit=1")
+	u.fill("Name", "Corrected")
+	must(c.Items().Update(patient(t), api.ItemInput{ID: item.ID, RunDateTime: new("2020-01-01T00:00:00Z")}))(t)
+	u.sees("This item can no longer be changed: it has run with its saved settings")
+	u.screenshot("too late")
+
+	u.click("Save")
+	u.sees("Not saved: it has run")
+	u.until("the form keeps what was typed", `document.querySelector("[name=name]").value === "Corrected"`)
+	u.click("Cancel")
+	u.sees("Reminder", "Completed")
+}
+
 // A user pauses all schedules of a function and resumes them together. A schedule that was paused before stays paused.
 func TestResumeOnlyWhatWasPausedTogether(t *testing.T) {
 	p, c := startNode(t)

@@ -1,6 +1,6 @@
 // The form for a new item, or for one to change.
 import { useState } from "preact/hooks"
-import { ask, type Item } from "../api"
+import { ApiError, ask, type Item } from "../api"
 import { checkCopied, DataField } from "../data-form"
 import { changed, checkDue, draftOf, FunctionField, More, NameField, Options, PriorityField, readRetry, readTarget, RetryFields, StartWithinField, useUpdate, UserField, ZoneField } from "../fields"
 import { now } from "../live"
@@ -30,6 +30,24 @@ export function newZone(fields: Fields, before: Fields): object {
   return fields.time_zone === before.time_zone ? {} : { time_zone: fields.time_zone, run_date_time: fromInput(fields.run_date_time, fields.time_zone) }
 }
 
+/** Why an item can no longer be changed; "" if it can. */
+function whyTooLate({ status, started_date: started }: Item): string {
+  if (status === "Canceled") return "it was canceled"
+  if (!started) return status === "Queued" ? "" : "it has ended"
+  return `it ${status === "Completed" || status === "Failed" ? "has run" : "has started"} with its saved settings`
+}
+
+/** Stands above a form whose item has started or ended. The form stays, so that nothing typed is lost. */
+export function TooLate({ item }: { item: Item }) {
+  const why = whyTooLate(item)
+  return why ? <p class="warning" role="alert">This item can no longer be changed: {why}. Your changes are not saved.</p> : null
+}
+
+export function checkChangeable(item: Item): void {
+  const why = whyTooLate(item)
+  if (why) throw new ApiError("illegal_transition", `Not saved: ${why}. For another run, close this form and copy the item.`)
+}
+
 /** Changes an item, makes one like another, or a new one. */
 export function ItemForm({ item: latest, like }: { item?: Item; like?: Item }) {
   const [item] = useState(latest) // as it was when the form opened
@@ -40,6 +58,8 @@ export function ItemForm({ item: latest, like }: { item?: Item; like?: Item }) {
   useHeading(title)
   const close = () => of ? setQuery({ edit: "", copy: "" }) : goBack("/items")
   const send = async (fields: Fields, before: Fields, sure: boolean) => {
+    if (latest) checkChangeable(latest)
+
     const due = fromInput(fields.run_date_time, fields.time_zone)
     if (due !== fromInput(before.run_date_time, before.time_zone)) checkDue(due, sure)
     if (item) {
@@ -54,6 +74,7 @@ export function ItemForm({ item: latest, like }: { item?: Item; like?: Item }) {
   }
   return <>
     <div class="head"><h1>{title}</h1></div>
+    {latest && <TooLate item={latest} />}
     <div class="sheet pad narrow"><Form manual="scheduled-items" send={send} submit={item ? "Save" : "Create"} close={close} draft={item ? draftOf(item) : like ? "like " + like.id : "new item " + place.value.query.get("function")}>{error => <>
       <NameField of={of} copy={!item && like?.status === "Queued"} error={error} />
       <FunctionField of={of} error={error} />
@@ -76,7 +97,7 @@ export function ItemForm({ item: latest, like }: { item?: Item; like?: Item }) {
 }
 
 /** When an item runs, by the clocks of a zone that the user chooses. */
-export function TimeField({ at, zone = shownZone(), error, autofocus }: { at?: string; zone?: string; error?: import("../api").ApiError; autofocus?: boolean }) {
+export function TimeField({ at, zone = shownZone(), error, autofocus }: { at?: string; zone?: string; error?: ApiError; autofocus?: boolean }) {
   const [time, setTime] = useState(toInput(at ?? Math.ceil(now.peek() / hour + 0.5) * hour, zone))
   const [of, setOf] = useState(zone)
   const iso = fromInput(time, of), shown = toInput(iso ?? "", of)

@@ -11,7 +11,7 @@ import { taskIDOf, titleOf } from "../title"
 import { FamilyAround } from "./family"
 import { useHeld, WhyHeld } from "./held"
 import { cancelReason, History, verbsOfSteps } from "./history"
-import { ItemForm, newZone, TimeField } from "./item-form"
+import { checkChangeable, ItemForm, newZone, TimeField, TooLate } from "./item-form"
 import { KeyLink, RulePaused } from "./origin"
 import { OthersWork } from "./others-work"
 import { DataAndResult, Failed } from "./outcome"
@@ -31,7 +31,7 @@ export function ItemPage({ id }: { id: string }) {
   const item = answer.value
   const run = useAnswer<Run>("run.get", item?.run ? { id: item.run } : undefined, [id, "run"]).value
   const pending = item?.status === "Queued" && !item.waiting && !run?.steps
-  const changes = pending && place.value.query.has("edit"), copies = place.value.query.has("copy")
+  const changes = place.value.query.has("edit"), copies = place.value.query.has("copy")
   useHeading(changes || copies ? undefined : item && titleOf(item))
   useHeld(answer, item && [item])
   useProgress(answer)
@@ -75,6 +75,8 @@ function Move({ item, close }: { item: Item; close: () => void }) {
   const [{ run_date_time: at }] = useState(item) // as it was when the dialog opened
   const update = useUpdate("item", item)
   const send = async (fields: Fields, before: Fields, sure: boolean) => {
+    checkChangeable(item)
+
     const to = fromInput(fields.run_date_time, fields.time_zone)
     checkDue(to, sure)
     await update({ run_date_time: to, ...newZone(fields, before) })
@@ -82,6 +84,7 @@ function Move({ item, close }: { item: Item; close: () => void }) {
     close()
   }
   return <Dialog title={`Move ${titleOf(item)}`} close={close}>
+    <TooLate item={item} />
     <Form manual="scheduled-items#move-start-or-cancel-an-item" send={send} submit="Move" close={close}>{error => <TimeField at={at} zone={item.time_zone} error={error} autofocus />}</Form>
   </Dialog>
 }

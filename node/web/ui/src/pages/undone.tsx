@@ -29,19 +29,20 @@ function linkOf(of: Attention): string {
 /** more counts the entries that the response has left out. reload follows a dismissal, since some store no event. */
 export function Undone({ entries, more, reload }: { entries: Attention[]; more: number; reload: () => void }) {
   const [all, setAll] = useState(false)
+  const [leaver, setLeaver] = useState<string>() // its entry may change or vanish while the dialog is open
   const shown = all ? entries : entries.slice(0, shownMax)
   const rest = entries.length - shown.length
 
   return <>
-    {shown.map((of, n) => <UndoneLine key={of.id ?? n} of={of} reload={reload} />)}
+    {shown.map((of, n) => <UndoneLine key={of.id ?? n} of={of} reload={reload} handOver={setLeaver} />)}
     {rest > 0 && <p><button type="button" class="link text" onClick={() => setAll(true)}>Show {rest} more</button></p>}
     {!rest && more > 0 && <p class="soft">{more} more will appear when you resolve some of these.</p>}
+    {leaver && <DeleteUser id={leaver} leftover close={() => setLeaver(undefined)} done={reload} />}
   </>
 }
 
-function UndoneLine({ of, reload }: { of: Attention; reload: () => void }) {
+function UndoneLine({ of, reload, handOver }: { of: Attention; reload: () => void; handOver: (user?: string) => void }) {
   const name = pages[of.kind]?.name ?? (of.trigger ?? of.function ?? of.automation ?? of.hook ?? of.rule)?.name ?? of.user
-  const [leaver, setLeaver] = useState<string>() // the entry may change while the dialog is open
   const copyRemedy = async () => {
     await copy(of.remedy)
     say("Copied the command")
@@ -57,11 +58,10 @@ function UndoneLine({ of, reload }: { of: Attention; reload: () => void }) {
     <small class="bad why" title={of.detail}>{of.message}{of.detail && `: ${of.detail}`}</small>
     {of.remedy && <small class="mono">{of.remedy}</small>}
     <span class="buttons">
-      {of.user && <Action needs="user.delete" act={() => setLeaver(of.user)}>Hand over…</Action>}
+      {of.user && <Action needs="user.delete" act={() => handOver(of.user)}>Hand over…</Action>}
       {of.remedy && <Action label={`Copy the command for ${name}`} act={copyRemedy}>Copy the command</Action>}
       {of.id && <Action needs="run.resolve" label={`Resolve: ${name}`} act={dismiss}>Resolve</Action>}
       {of.blocked_by && <a class="text" href={(of.blocked_by.startsWith("run_") ? "/runs/" : "/items/") + of.blocked_by}>Show the {of.kind === "stranded" ? "oldest" : "blocking"} run</a>}
     </span>
-    {leaver && <DeleteUser id={leaver} leftover close={() => setLeaver(undefined)} done={reload} />}
   </div>
 }
