@@ -108,6 +108,7 @@ func guideFunctions(u *user, vendor *reportAPI) {
 	u.until("the error asks for execute", `document.querySelector(".error")?.textContent.includes("execute")`)
 	u.fill("Code", emailCode)
 	u.click("Create")
+	u.sees("What uses it")
 	u.fill("Data", `{"target_email": "bo@example.com"}`)
 	u.click("Run Ctrl")
 	u.sees("Hello ann, sending email to bo@example.com", "Completed")

@@ -43,7 +43,7 @@ func TestTheQuickstartOfTheWebUI(t *testing.T) {
 	u.beginNew("Functions", "New function", "Send report")
 	u.fill("Code", code)
 	u.click("Create")
-	u.sees("Test run")
+	u.sees("What uses it")
 	u.fill("email", "ann@example.com")
 	u.click("Run Ctrl")
 	u.sees("Completed", "Sending the report to ann@example.com")

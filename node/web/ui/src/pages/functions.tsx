@@ -4,11 +4,15 @@ import { Code, problemOf } from "../code"
 import { focusOpened } from "../focus"
 import { useKept } from "../kept"
 import { Help } from "../manual"
+import { onDemand } from "../on-demand"
 import { Action, askFirst, ErrorNote, say, useHeading } from "../parts"
 import { goBack, place, replace } from "../route"
 import { keepNote } from "./code-note"
 import { FunctionList } from "./function-list"
 import { Needs, settingsOf, type Template, titleOf, useTemplates } from "./templates"
+import { firstTest } from "./test-run"
+
+const TryNew = onDemand(async () => (await import("./try")).TryNew)
 
 export function Functions() {
   return place.value.query.has("new") ? <NewFunction /> : <FunctionList />
@@ -27,6 +31,7 @@ def execute(current_user: User, **kwargs):
 function NewFunction() {
   const [kept, keep] = useKept<{ name: string; code: string; template?: Template }>("new function")
   const [error, setError] = useState<ApiError>()
+  const [data, setData] = useState("{}") // of the test run
   const field = useRef<HTMLInputElement>(null)
   useHeading("New function")
   useLayoutEffect(() => focusOpened(field.current!.parentElement!), [])
@@ -38,11 +43,12 @@ function NewFunction() {
     if (code === (template?.code ?? example)) act()
     else askFirst({ manual: "functions", title: "Replace your code?", says: "What you have typed here is not saved.", yes: "Replace it", no: "Keep it", act })
   }
-  const create = async () => {
+  const create = async (starts = false) => {
     try {
       const made = await ask<Func>("function.create", { name, code, ...(template && settingsOf(template)) })
       keep(undefined)
       keepNote(made)
+      firstTest.asked = { id: made.id, data, starts }
       say(`${made.name} is saved`)
       replace("/functions/" + made.id)
     } catch (caught) {
@@ -55,7 +61,7 @@ function NewFunction() {
       <Help page="functions" />
       {kept && <Action act={() => keep(undefined)}>Start over</Action>}
       <Action act={() => goBack("/functions")}>Cancel</Action>
-      <Action main shortcut="Ctrl s" act={create}>Create <kbd>Ctrl S</kbd></Action>
+      <Action main shortcut="Ctrl s" act={() => create()}>Create <kbd>Ctrl S</kbd></Action>
     </div>
     <div class="field buttons" role="group" aria-label="Templates">
       <small>Templates</small>
@@ -64,7 +70,12 @@ function NewFunction() {
     <div class="field"><label>Name<input ref={field} autofocus value={name} onInput={event => { keep({ name: event.currentTarget.value, code, template }); setError(undefined) }} /></label></div>
     {template && <p>{template.description}. <Needs template={template} /> Create it, and you can send a test.</p>}
     <ErrorNote error={error} />
-    <Code text={code} label="Code" problem={problemOf(error)} changed={next => { if (next !== code) keep({ name, code: next, template }); setError(undefined) }} />
-    <p><small>Python. Belfry calls <code>execute</code> with the user and the data. Esc, then Tab leaves the editor.</small></p>
+    <div class={template ? "" : "two wide first"}>
+      <div>
+        <Code text={code} label="Code" problem={problemOf(error)} changed={next => { if (next !== code) keep({ name, code: next, template }); setError(undefined) }} />
+        <p><small>Python. Belfry calls <code>execute</code> with the user and the data. Esc, then Tab leaves the editor.</small></p>
+      </div>
+      {!template && <TryNew code={code} data={data} change={setData} create={() => create(true)} />}
+    </div>
   </>
 }

@@ -1,13 +1,13 @@
 // "Try it": runs a function with data, beside its code.
 import { useEffect, useRef, useState } from "preact/hooks"
-import { ask, failure, type Func, type Page, type Run } from "../api"
+import { type ApiError, ask, failure, type Func, type Page, type Run } from "../api"
 import { problemOf } from "../code"
 import { DataEditor } from "../data-form"
 import type { Problem } from "../editor"
 import { useKept } from "../kept"
 import { useAnswer } from "../live"
 import { Help } from "../manual"
-import { Action, json, readData, StatusMark, statusOf, When } from "../parts"
+import { Action, ErrorNote, json, readData, StatusMark, statusOf, When } from "../parts"
 import type { Parameter } from "../records"
 import { isEncoded, onlyArguments } from "../task-message"
 import { titleOf } from "../title"
@@ -17,7 +17,7 @@ import { ProgressBar, useProgress } from "./progress"
 import { Result } from "./result"
 import { ErrorInFull } from "./run-error"
 import { Took } from "./took"
-import { startTest } from "./test-run"
+import { firstTest, startTest } from "./test-run"
 import { WaitingFor } from "./waiting"
 
 interface TryProps {
@@ -31,7 +31,7 @@ interface TryProps {
 const typingPause = 400 // ms
 
 /** The parameters of the code in the editor. The last ones stay while the next ones load. */
-function useDraftParameters(f: Func, draft?: string): Parameter[] | undefined {
+function useDraftParameters(draft?: string): Parameter[] | undefined {
   const [parameters, setParameters] = useState<Parameter[]>()
 
   useEffect(() => {
@@ -47,7 +47,32 @@ function useDraftParameters(f: Func, draft?: string): Parameter[] | undefined {
     }
   }, [draft])
 
-  return parameters ?? f.data_fields
+  return parameters
+}
+
+const effectsAreReal = "The effects are real: mails are sent, and payments are made."
+
+interface TryNewProps { code: string; data: string; change: (data: string) => void; create: () => Promise<void> }
+
+/** A run needs a stored function, so this creates it first. The function's page then shows the run. */
+export function TryNew({ code, data, change, create }: TryNewProps) {
+  const form = useRef<HTMLFormElement>(null)
+  const parameters = useDraftParameters(code)
+
+  const run = async () => {
+    if (!form.current!.reportValidity()) return
+
+    readData(data) // refuses wrong data before anything is stored
+    await create()
+  }
+
+  return <div class="sheet pad">
+    <h2>Test run</h2>
+    <form ref={form} onSubmit={event => event.preventDefault()}>
+      <DataEditor text={data} change={change} parameters={parameters} hint={effectsAreReal} />
+    </form>
+    <p class="buttons"><Action shortcut="Ctrl Enter" act={run}>Create and run <kbd>Ctrl ↵</kbd></Action></p>
+  </div>
 }
 
 export function Try({ f, draft, failed }: TryProps) {
@@ -56,7 +81,7 @@ export function Try({ f, draft, failed }: TryProps) {
   const last = useAnswer<Page<Run>>("run.list", { function: f.id, in_stats: true, limit: 1, data: true }).value?.records[0]
   const [tried, setTried] = useState<{ id: string; code: string }>()
   const form = useRef<HTMLFormElement>(null)
-  const parameters = useDraftParameters(f, draft)
+  const parameters = useDraftParameters(draft) ?? f.data_fields
   const data = typed ?? "{}" // never that of a real run unasked: a try would mail its customer again
   const lastData = onlyArguments(last?.data)
   const offered = last && !isEncoded(last.data) && Object.keys(lastData).length > 0 && json(lastData)
@@ -64,8 +89,20 @@ export function Try({ f, draft, failed }: TryProps) {
     setTyped(text)
     setDataOf(last?.masked?.includes("data") ? last.id : undefined)
   }
+
+  const [firstError, setFirstError] = useState<ApiError>()
+  useEffect(() => {
+    const { asked } = firstTest
+    if (asked?.id !== f.id) return
+
+    firstTest.asked = undefined
+    setTyped(asked.data)
+    if (asked.starts) startTest(f, readData(asked.data)).then(({ id }) => setTried({ id, code: f.code }), error => setFirstError(failure(error)))
+  }, [])
+
   const run = async () => {
     setTried(undefined)
+    setFirstError(undefined)
     if (!form.current!.reportValidity()) return
 
     const input = readData(data)
@@ -82,13 +119,14 @@ export function Try({ f, draft, failed }: TryProps) {
     <div class="pad">
       <h2>Test run</h2>
       <form ref={form} onSubmit={event => event.preventDefault()}>
-        <DataEditor text={data} change={setTyped} parameters={parameters} hint="The effects are real: mails are sent, and payments are made." />
+        <DataEditor text={data} change={setTyped} parameters={parameters} hint={effectsAreReal} />
       </form>
       <p class="buttons">
         <Action shortcut="Ctrl Enter" act={run}>{draft === undefined ? "Run" : "Run the draft"} <kbd>Ctrl ↵</kbd></Action>
         {offered && data !== offered && <button type="button" onClick={() => copy(offered)}>Use the data of the last run</button>}
         <Help page="functions" />
       </p>
+      <ErrorNote error={firstError} />
       {draft !== undefined && <p class="soft">This does not save the draft. Schedules and items keep version {f.version}.</p>}
       {offered && <p class={data === offered ? "bad" : "soft"}>
         {data === offered ? "This is the data of a real run" : "The last run"}: <a class="text" href={"/runs/" + last.id}>{titleOf(last)}</a>, <When at={last.scheduled_for} away={false} seconds={false} />.
