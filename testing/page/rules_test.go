@@ -97,8 +97,11 @@ func TestFollowUpALeadWithARule(t *testing.T) {
 // with quotes selects its schedule.
 func TestHearOfFailuresFromTheStarters(t *testing.T) {
 	var told atomic.Value
-	slack := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+	slack := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body) // the test waits for the whole text
+		if told.Load() == nil {
+			_, _ = io.WriteString(w, `{"ok":false,"error":"channel_is_archived"}`)
+		}
 		told.Store(string(body))
 	}))
 	t.Cleanup(slack.Close)
@@ -121,6 +124,8 @@ func TestHearOfFailuresFromTheStarters(t *testing.T) {
 	u.fill("Name of the function", "slack")
 	u.screenshot("dialog")
 	u.click("Create the function")
+	u.click("Send a test")
+	u.sees("Failed", "channel_is_archived")
 	u.click("Send a test")
 	u.sees("The test is sent")
 	u.screenshot("sent")
