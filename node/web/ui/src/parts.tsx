@@ -279,7 +279,7 @@ export function Form({ manual, send, submit, close, keep = "Cancel", danger, dra
     if (question) focusInert(form.current!.querySelector<HTMLElement>(".error") ?? form.current)
   }, [question])
   useEffect(() => {
-    placed?.closest("form details")?.setAttribute("open", "")
+    placed?.closest("form details:has(.error)")?.setAttribute("open", "") // the error of a folded field may stand outside the fold
     if (!question) placed?.focus()
     if (state.error) form.current?.querySelector(".error")?.scrollIntoView({ block: "nearest" })
   }, [state.error])
