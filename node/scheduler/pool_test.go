@@ -37,6 +37,22 @@ func TestAPoolWithoutExecutors(t *testing.T) {
 	})
 }
 
+func TestTheProblemNamesEachPoolWithoutAnExecutor(t *testing.T) {
+	withScheduler(t, func(t *testing.T, h *harness) {
+		h.createFunction("hello", "code")
+		h.updateFunction("hello", api.FunctionInput{Pool: new("reports")})
+		h.createTasks("send")
+		h.do(h.newItem("first", "hello", 0), h.newItem("second", "send", 0, inPool("mail")), h.newItem("third", "send", 0, inPool("gpu")))
+		time.Sleep(time.Minute)
+
+		for _, pool := range []string{"reports", "mail", "gpu"} {
+			if err := h.Unserved(); err == nil || !strings.Contains(err.Error(), "pool "+pool) {
+				t.Errorf("Unserved returned %v, want an error that names the pool %s", err, pool)
+			}
+		}
+	})
+}
+
 // If its function is gone, an item fails though there is no executor, and a trigger pauses. Only logs of earlier releases
 // have such items and triggers.
 func TestWorkWithoutItsFunctionEnds(t *testing.T) {

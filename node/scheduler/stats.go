@@ -22,9 +22,9 @@ type Stats struct {
 	logAnswered                  atomic.Int64           // Unix milliseconds: when the stream was last asked and answered
 	unserved                     atomic.Pointer[string] // pools in which runs wait and no executor is alive
 
-	missingTask atomic.Pointer[taskInPool] // see checkTasks
-	history     atomic.Pointer[error]      // see Scheduler.CheckHistory
-	clock       atomic.Pointer[clockBehind]
+	missingTasks atomic.Pointer[string] // see checkTasks
+	history      atomic.Pointer[error]  // see Scheduler.CheckHistory
+	clock        atomic.Pointer[clockBehind]
 }
 
 // UnknownSince is since when the outcome of an append has been unknown. It is zero if all outcomes
