@@ -37,7 +37,8 @@ type ExecutorsInput struct {
 
 // Executors is the response of cluster.executors.
 type Executors struct {
-	// Executors are those that send heartbeats, and the silent ones that still have runs, by name.
+	// Executors are those that send heartbeats, and the silent ones that still have runs, by name. A request with a
+	// name also gets an executor without runs that has lately fallen silent.
 	Executors []Executor `json:"executors"`
 	// More counts the executors that are left out, as the response would be too long.
 	More int `json:"more,omitzero"`

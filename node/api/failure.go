@@ -66,6 +66,10 @@ type Failure struct {
 	OtherRuns int              `json:"other_runs,omitzero"` // how many runs have a message that Messages leaves out
 	// HasSteps says that these runs may have finished steps, which a rerun runs again unless it has KeepSteps.
 	HasSteps bool `json:"has_steps,omitzero"`
+	// Rerunning is how many of these runs have a rerun that is queued or in progress.
+	Rerunning int `json:"rerunning,omitzero"`
+	// Chord is set if Run stands for a failed chord, so that its own rerun does not help.
+	Chord ChordState `json:"chord,omitzero"`
 	// Triggers are the schedules whose runs failed: at most FailureTriggersMax.
 	Triggers []eventlog.Ref `json:"triggers"`
 	// ResolvedBy and ResolvedDate are set if the failure has come back after a user resolved it.
@@ -74,6 +78,15 @@ type Failure struct {
 
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
+
+// ChordState says what finishes a failed Celery chord.
+type ChordState string
+
+// The states.
+const (
+	ChordWaits ChordState = "waits" // for the reruns of its failed members, which run.retry_many starts
+	ChordLost  ChordState = "lost"  // its results are missing or have expired, so the application must send it again
+)
 
 // FailureMessage stands for the runs of a failure that have exactly the same message.
 type FailureMessage struct {

@@ -37,6 +37,9 @@ type Item struct {
 	// FirstRun is the run whose work it continues as a successor.
 	FirstRun string `json:"first_run,omitzero"`
 
+	// LatestRerun is set if it has failed or was canceled, and its run has a rerun. Only item.get, lists and searches have it.
+	LatestRerun *Rerun `json:"latest_rerun,omitzero"`
+
 	CanceledBy   string `json:"canceled_by,omitzero"`
 	CancelReason string `json:"cancel_reason,omitzero"`
 
@@ -127,6 +130,8 @@ type ItemFilter struct {
 	ListName    string    `json:"list,omitzero"`       // selects the items that imports of the list with this name have made
 	DueAfter    string    `json:"due_after,omitzero"`  // selects the items that are due at or after this time
 	DueBefore   string    `json:"due_before,omitzero"` // selects the items that are due before this time
+	// WithoutBuiltIn leaves out the items of built-in tasks, such as celery.chord_unlock, unless they have failed.
+	WithoutBuiltIn bool `json:"without_built_in,omitzero"`
 }
 
 // IsZero reports whether no field is set, so that the filter selects every item.

@@ -78,6 +78,15 @@ type Run struct {
 	FirstRun string `json:"first_run,omitzero"`
 	// RerunWarning says what a rerun cannot achieve. Only run.get has it.
 	RerunWarning string `json:"rerun_warning,omitzero"`
+	// Chord is set if it stands for a failed chord, so that its own rerun does not help. Only run.get has it.
+	Chord ChordState `json:"chord,omitzero"`
+
+	// LatestRerun is set if it has failed or was canceled, and has a rerun. Only run.get, lists and searches have it.
+	LatestRerun *Rerun `json:"latest_rerun,omitzero"`
+	// ResolvedBy is the id of the user who has resolved its failure. Only run.get has it.
+	ResolvedBy string `json:"resolved_by,omitzero"`
+	// ResolvedDate is when that user has resolved it.
+	ResolvedDate eventlog.Time `json:"resolved_date,omitzero"`
 
 	// HandledBy is the id of the run of its failure handler, or of the item until that begins. Only run.get has it.
 	HandledBy string `json:"handled_by,omitzero"`
@@ -99,6 +108,12 @@ type Run struct {
 type WorkOutcome struct {
 	Status Status `json:"status"`       // Processing until the last successor has ended, and then its status
 	Run    string `json:"run,omitzero"` // the id of that successor's run, once it has ended
+}
+
+// Rerun is the latest rerun of a run. Reruns of its reruns count too, and so does a backfill or a successor that has done its work.
+type Rerun struct {
+	Run    string `json:"run"`    // its id
+	Status Status `json:"status"` // its status, or that of its successors if it has handed its work on
 }
 
 // ColdStart says that a new worker had to load the function for the last attempt.
@@ -163,7 +178,12 @@ type RunList struct {
 	Unresolved bool `json:"unresolved,omitzero"`
 	// Failure is the id of a failed run. It selects the unresolved runs that failed with the same function and the same
 	// error. Without Since and EndedSince, it selects those that failed within FailuresDefault.
-	Failure  string `json:"failure,omitzero"`
+	Failure string `json:"failure,omitzero"`
+	// SameMessage narrows Failure to the runs whose error has exactly the message of that run.
+	SameMessage bool `json:"same_message,omitzero"`
+	// ExceptMessages narrows Failure. It has ids of failed runs, separated by commas, and leaves out the runs with their messages.
+	ExceptMessages string `json:"except_messages,omitzero"`
+
 	CalledBy string `json:"called_by,omitzero"` // selects the runs that steps of the run with this id have started
 	Waiting  bool   `json:"waiting,omitzero"`   // selects the runs that wait in a step
 	// Approver selects the runs that wait for a signal from the user with this id.
@@ -176,16 +196,19 @@ type RunList struct {
 	Untriggered bool   `json:"untriggered,omitzero"`
 	InStats     bool   `json:"in_stats,omitzero"` // selects the runs that run.stats counts
 	RetryOf     string `json:"retry_of,omitzero"` // selects the reruns of the run with this id
+	// InTimeline selects the ended runs that run.timeline has in past. Since and Until then bound the end of a failed run.
+	InTimeline bool `json:"in_timeline,omitzero"`
 	// Batch selects the runs that one RetryMany started, by the value in its response.
 	Batch string `json:"batch,omitzero"`
 	// Pool selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects
-	// only tasks, and code:POOL only stored code. It implies Unstarted.
+	// only tasks, and code:POOL only stored code. It adds the queued items, as Unstarted does.
 	Pool     string `json:"pool,omitzero"`
 	Executor string `json:"executor,omitzero"` // selects the runs whose last attempt the executor of this name has or had
 	// State selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked,
-	// and a reason such as no_executor selects the runs that it blocks. It implies Unstarted.
+	// and a reason such as no_executor selects the runs that it blocks. It adds the queued items, as Unstarted does.
 	State QueueState `json:"state,omitzero"`
-	// Unstarted adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item.
+	// Unstarted adds the items that have no run: those that are queued, and those that were canceled before their start. Each
+	// appears as a run with the id and the created_date of its item.
 	Unstarted bool   `json:"unstarted,omitzero"`
 	Order     string `json:"order,omitzero"` // oldest lists the oldest first; defaults to the newest first
 	Where     *Where `json:"where,omitzero"` // selects by values in the data; only for list and count
@@ -312,7 +335,7 @@ func runKind() Kind {
 			{Name: "executor", Means: "the executor of the last attempt"}, {Name: "lateness_ms", Means: "how late the first attempt began, in milliseconds"}, {Name: "retry_at", Means: "when the next attempt begins"},
 			{Name: "logs", Means: "the first 4 KiB of its output"}, {Name: "logs_truncated", Means: "`true` if `run.logs` has more output"},
 			{Name: "file_count", Means: "how many files it has attached; `run.files` lists them"},
-			{Name: "sandbox", Means: "the sandbox level in which the last attempt ran"}, {Name: "stopped", Means: "how a canceled or timed-out run ended: its code stopped when `asked`, or was `killed`"},
+			{Name: "sandbox", Means: "the sandbox level in which the last attempt ran"}, {Name: "stopped", Means: "how a canceled or timed-out run ended: its code stopped when `asked`, or was `killed`. After `unconfirmed`, its executor was silent or stuck, so the code may have continued"},
 			{Name: "note", Means: "what a rerun does again, one sentence to a line; only in the response to `run.retry`"},
 			{Name: "history_since", Means: "when history begins; set if pruning has removed the first `steps` of an ended run, or may have removed its `logs`"},
 		}, endFields()...),

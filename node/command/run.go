@@ -377,7 +377,7 @@ func (c FinishAttempt) ended(job *projection.Job) eventlog.Ended {
 	if c.Sandbox.Valid() {
 		ended.Sandbox = c.Sandbox
 	}
-	if c.Ending != EndedCompleted && (c.Stopped == eventlog.StopAsked || c.Stopped == eventlog.StopKilled) {
+	if c.Ending != EndedCompleted && slices.Contains([]eventlog.Stop{eventlog.StopAsked, eventlog.StopKilled, eventlog.StopUnconfirmed}, c.Stopped) {
 		ended.Stopped = c.Stopped
 	}
 	return ended

@@ -22,5 +22,5 @@ func (rd *Reader) withoutBuiltIn(ctx context.Context, by Caller, s selection) (s
 		return s, err
 	}
 
-	return s.that(func(e *projection.Entry) bool { return !isBuiltIn[e.Target] || e.Status == projection.Failed }), nil
+	return s.inGroups(func(g projection.Group) bool { return !isBuiltIn[g.Target] || g.Status == projection.Failed }), nil
 }

@@ -161,7 +161,7 @@ func (rd *Reader) OpenRuns(ctx context.Context, by Caller, in api.CancelRuns, co
 	}
 	err = rd.query(ctx, by, func(v *snapshot) {
 		runs := f.in(v).only(open()...)
-		runs.unstarted = false // the items come below
+		runs.unstarted = nil // the items come below
 		items := runs
 		items.runs = false
 		kinds := []selection{items, runs.withoutItems()}

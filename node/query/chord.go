@@ -5,8 +5,10 @@ import (
 	"encoding/json/v2"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/projection/work"
 )
@@ -73,14 +75,63 @@ func (c chords) doubtOf(member *projection.Job) string {
 		return ""
 	}
 
-	expires := chordFieldsOf(chord).Properties.ResultsExpire
 	switch {
-	case chord.Live.Run.Error.Type == errorChordResultsLost, !expires.IsZero() && expires.Before(time.Now()):
+	case isLost(chord):
 		return reasonLostChord
 	case c.workOf(chord).State() == work.StateDone:
 		return reasonDoneChord
 	}
 	return ""
+}
+
+// isLost says that no rerun can finish the chord for which a failed run stands.
+func isLost(chord *projection.Job) bool {
+	expires := chordFieldsOf(chord).Properties.ResultsExpire
+	return chord.Live.Run.Error.Type == errorChordResultsLost || !expires.IsZero() && expires.Before(time.Now())
+}
+
+// keyOf returns the key of the chord for which a job stands, or "". A rerun has no key, but keeps the id of the group as its name.
+func (c chords) keyOf(job *projection.Job) string {
+	if job.RetryOf == "" {
+		if strings.HasSuffix(job.Key, chordKeySuffix) {
+			return job.Key
+		}
+		return ""
+	}
+
+	if first := c.byKey(job.Name + chordKeySuffix); first != nil && first.Target == job.Target {
+		return first.Key
+	}
+	return ""
+}
+
+// stateOf is "" unless a failed job stands for a chord that is still unfinished.
+func (c chords) stateOf(job *projection.Job) api.ChordState {
+	isMessage := bytes.Contains(job.Live.Data, []byte(`"_celery"`)) // users may choose such a key, too
+
+	switch {
+	case !isMessage, c.keyOf(job) == "", c.workOf(job).State() == work.StateDone:
+		return ""
+	case isLost(job):
+		return api.ChordLost
+	}
+	return api.ChordWaits
+}
+
+// mustFail says that the rerun of a failed job would find its chord as the job has: lost, or with an unsuccessful member.
+func (v *snapshot) mustFail(chord *projection.Job, key string) bool {
+	state := v.chords().stateOf(chord)
+	if state != api.ChordWaits {
+		return state == api.ChordLost
+	}
+
+	for id := range v.InCanvas(strings.TrimSuffix(key, chordKeySuffix)) {
+		member := v.Job(id)
+		if member != nil && id != chord.ID && !member.Live.Canvas.Polls && v.needsRun(member.Entry()) {
+			return true
+		}
+	}
+	return false
 }
 
 // membersByChord sorts failed runs by the key of the run that stands for their chord. It reads each of them.

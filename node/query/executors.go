@@ -103,7 +103,7 @@ func (f *fleet) chooseExecutors(only string) (more int) {
 		names = append(names, c.executor)
 	}
 	for _, name := range slices.Sorted(maps.Keys(f.workloads)) {
-		if f.workloads[name].Alive {
+		if f.workloads[name].Alive || name == only {
 			names = append(names, name)
 		}
 	}

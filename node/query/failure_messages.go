@@ -1,6 +1,7 @@
 package query
 
 import (
+	"context"
 	"slices"
 	"strings"
 
@@ -49,4 +50,43 @@ func shortenError(text string) string {
 
 	const half = api.FailureErrorMax / 2
 	return strings.ToValidUTF8(text[:half]+"…"+text[len(text)-half:], "")
+}
+
+// withFailure adds the filters failure, same_message and except_messages.
+func (rd *Reader) withFailure(ctx context.Context, by Caller, s selection, in api.RunList) (selection, error) {
+	if in.Failure == "" {
+		if in.SameMessage || in.ExceptMessages != "" {
+			return s, api.Errorf(api.Invalid, "failure", "same_message and except_messages narrow a failure: give the id of a failed run as failure")
+		}
+		return s, nil
+	}
+
+	job, err := rd.FailedRun(ctx, by, "failure", in.Failure)
+	if err != nil {
+		return s, err
+	}
+
+	except, err := rd.messagesOf(ctx, by, in.ExceptMessages)
+	like := job.Entry()
+	return s.that(func(e *projection.Entry) bool {
+		hasMessage := (!in.SameMessage || e.MessageHash == like.MessageHash) && !slices.Contains(except, e.MessageHash)
+		return e.FailureGroup == like.FailureGroup && e.Target == like.Target && hasMessage
+	}), err
+}
+
+// messagesOf returns the MessageHash of each run in the filter except_messages.
+func (rd *Reader) messagesOf(ctx context.Context, by Caller, runs string) (hashes []uint32, _ error) {
+	ids := strings.FieldsFunc(runs, func(r rune) bool { return r == ',' || r == ' ' })
+	if len(ids) > api.FailureMessagesMax {
+		return nil, api.Errorf(api.Invalid, "except_messages", "these are %d ids: give at most %d", len(ids), api.FailureMessagesMax)
+	}
+
+	for _, id := range ids {
+		job, err := rd.FailedRun(ctx, by, "except_messages", id)
+		if err != nil {
+			return nil, err
+		}
+		hashes = append(hashes, job.Entry().MessageHash)
+	}
+	return hashes, nil
 }

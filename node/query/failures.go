@@ -19,13 +19,14 @@ import (
 
 // failure stands for runs that failed with the same function and the same error, at the same place.
 type failure struct {
-	last     projection.Entry // that failed
-	count    int
-	first    eventlog.Time
-	name     string // of all these runs; "" if they have several
-	triggers map[string]bool
-	messages failureMessages
-	resolved projection.Resolution // before they failed
+	last      projection.Entry // that failed
+	count     int
+	rerunning int // runs whose work an unfinished run does
+	first     eventlog.Time
+	name      string // of all these runs; "" if they have several
+	triggers  map[string]bool
+	messages  failureMessages
+	resolved  projection.Resolution // before they failed
 }
 
 type failureKey struct {
@@ -63,6 +64,9 @@ func (rd *Reader) Failures(ctx context.Context, by Caller, in api.Failures) (any
 				found[key] = &failure{triggers: map[string]bool{}}
 			}
 			found[key].add(e)
+			if e.Repeated && v.works().of(e).Open().ID != "" {
+				found[key].rerunning++
+			}
 		})
 		shown = slices.SortedFunc(maps.Values(found), func(a, b *failure) int { return cmp.Compare(b.last.Seq, a.last.Seq) })
 		shown = shown[:min(len(shown), limit)]
@@ -134,6 +138,8 @@ func (f *failure) show(st *projection.State) api.Failure {
 		}
 	}
 
+	one.Rerunning = f.rerunning
+	one.Chord = chordsIn(st).stateOf(&f.last.Job)
 	one.Messages = f.messages.list
 	one.OtherRuns = f.messages.otherRuns
 

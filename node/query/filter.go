@@ -81,7 +81,7 @@ func (s selection) withIDs(ids []string, prefix string) (selection, error) {
 	return s.that(func(e *projection.Entry) bool { return chosen[eventlog.Suffix(e.ID)] }), nil
 }
 
-// selectJobs checks the filters that lists of items and of runs share: name, key, status, function, user and rule.
+// selectJobs checks the filters that lists of items and of runs share: name, key, status, function, user, rule and built-in tasks.
 func (rd *Reader) selectJobs(ctx context.Context, by Caller, in api.ItemFilter) (s selection, err error) {
 	if s.statuses, err = statusFilter(in.Status); err != nil {
 		return s, err
@@ -107,7 +107,10 @@ func (rd *Reader) selectJobs(ctx context.Context, by Caller, in api.ItemFilter) 
 		s = s.that(func(e *projection.Entry) bool { return keyed(e.Key) && named(e.Name) && (seesKeys || !e.NamedByKey) })
 	}
 	s.runner, err = rd.refFilter(ctx, by, eventlog.EntityUser, "running_user", in.RunningUser)
-	return s, err
+	if err != nil || !in.WithoutBuiltIn {
+		return s, err
+	}
+	return rd.withoutBuiltIn(ctx, by, s)
 }
 
 // runFilter is the checked filter of a list of runs.
@@ -138,7 +141,9 @@ func (f *runFilter) in(v *snapshot) selection {
 
 // selectRuns checks the filter of a list of runs. since and until bound the time of the run's creation; until is exclusive.
 func (rd *Reader) selectRuns(ctx context.Context, by Caller, in api.RunList) (*runFilter, error) {
-	s, err := rd.selectJobs(ctx, by, api.ItemFilter{Name: in.Name, Key: in.Key, Status: in.Status, Function: in.Function, RunningUser: in.RunningUser, Rule: in.Rule})
+	s, err := rd.selectJobs(ctx, by, api.ItemFilter{
+		Name: in.Name, Key: in.Key, Status: in.Status, Function: in.Function, RunningUser: in.RunningUser, Rule: in.Rule, WithoutBuiltIn: in.WithoutBuiltIn,
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -165,19 +170,20 @@ func (rd *Reader) selectRuns(ctx context.Context, by Caller, in api.RunList) (*r
 	if in.InStats {
 		s = s.inStats()
 	}
+	s, err = rd.withFailure(ctx, by, s, in)
+	if err != nil {
+		return nil, err
+	}
 	if in.Failure != "" {
-		like, err := rd.FailedRun(ctx, by, "failure", in.Failure)
-		if err != nil {
-			return nil, err
-		}
-		group := like.Entry().FailureGroup
-		s = s.that(func(e *projection.Entry) bool { return e.FailureGroup == group && e.Target == like.Target })
 		in.Unresolved = true
 		if in.Since == "" && in.EndedSince == "" {
 			end.from = eventlog.TimeOf(time.Now().Add(-api.FailuresDefault))
 		}
 	}
-	if from != 0 || to != 0 {
+	switch {
+	case in.InTimeline:
+		s = s.inTimeline(period{from, to})
+	case from != 0, to != 0:
 		s = s.startedIn(period{from, to})
 	}
 	s, err = s.dueBetween(in.DueAfter, in.DueBefore)
@@ -225,9 +231,6 @@ func (rd *Reader) withOrigin(ctx context.Context, by Caller, s selection, in api
 		s = s.that(func(e *projection.Entry) bool {
 			return (!in.TopLevel || e.Caller == "") && (!in.Untriggered || e.Trigger == "")
 		})
-	}
-	if in.WithoutBuiltIn {
-		return rd.withoutBuiltIn(ctx, by, s)
 	}
 	return s, nil
 }

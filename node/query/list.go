@@ -36,6 +36,7 @@ func (rd *Reader) listItems(ctx context.Context, by Caller, in api.ItemList, tex
 		item.DataFrom = found.job.Live.DataFrom
 		item.Batch = batchOfItem(found.job)
 		item.Match = found.match
+		item.LatestRerun = latestRerun(st, found.job)
 		if in.Brief {
 			abridgeItem(item)
 		}
@@ -83,6 +84,7 @@ func (rd *Reader) listRuns(ctx context.Context, by Caller, in api.RunList, text 
 		run.About = record.Summary(run.Data)
 		run.DataFrom = found.job.Live.DataFrom
 		run.Match = found.match
+		run.LatestRerun = latestRerun(st, found.job)
 		if found.job.RunSince() == 0 { // run.get would not find the id of its future run
 			run.ID = found.job.ID
 			run.CreatedDate = found.job.Created

@@ -77,6 +77,7 @@ func (rd *Reader) GetRun(ctx context.Context, by Caller, in api.Get) (*api.Run, 
 		run = record.RunWithSteps(job, st)
 		linkFailure(run, job, st, by)
 		run.Outcome = WorkOutcome(st, job)
+		addRemedies(run, job, st)
 		if doubt := chordsIn(st).doubtOf(job); doubt != "" {
 			run.RerunWarning = "it " + doubt
 		}
@@ -99,7 +100,8 @@ func (rd *Reader) GetRun(ctx context.Context, by Caller, in api.Get) (*api.Run, 
 // executor was lost before it reported, or the first line was too long for the report.
 func (rd *Reader) addOutput(ctx context.Context, run *api.Run, view *runView) {
 	open := run.Status == api.Processing
-	interrupted := run.RetryAt == 0 && (run.Status == api.Queued || run.Status == api.Canceled && run.Stopped == "")
+	isConfirmed := run.Stopped != "" && run.Stopped != eventlog.StopUnconfirmed
+	interrupted := run.RetryAt == 0 && (run.Status == api.Queued || run.Status == api.Canceled && !isConfirmed)
 	if open || interrupted {
 		run.Logs, run.LogsTruncated = []eventlog.LogLine{}, false // remove those of the previous attempt
 	} else if len(run.Logs) > 0 || run.Sandbox != "" && !run.LogsTruncated {

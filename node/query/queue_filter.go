@@ -92,7 +92,13 @@ func (d defaultQueues) of(target, pool string) queueID {
 
 // withQueue adds the filters pool, executor, state and unstarted.
 func (rd *Reader) withQueue(ctx context.Context, by Caller, s selection, in api.RunList) (selection, error) {
-	s.unstarted = in.Unstarted || in.State != "" || in.Pool != ""
+	switch {
+	case in.Unstarted:
+		s.unstarted = append(open(), ended()...)
+	case in.State != "", in.Pool != "":
+		s.unstarted = open()
+	}
+
 	if in.Executor != "" {
 		s = s.that(func(e *projection.Entry) bool { return e.Executor == in.Executor })
 	}
@@ -157,9 +163,9 @@ func (rd *Reader) inState(ctx context.Context, by Caller, s selection, state api
 // parts divides a selection with unstarted into those that one index has: its runs, and its items that have not begun.
 func (s selection) parts() (runs, items selection) {
 	runs = s
-	runs.unstarted = false
+	runs.unstarted = nil
 
-	items = runs.only(projection.Queued).inGroups(func(g projection.Group) bool { return !g.Run })
+	items = runs.only(s.unstarted...).inGroups(func(g projection.Group) bool { return !g.Run })
 	items.runs = false
 	if s.dueBy != 0 && (s.due.to == 0 || s.due.to > s.dueBy) { // such an item is due at its run_date_time
 		items.due.to = s.dueBy + 1

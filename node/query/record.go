@@ -24,6 +24,9 @@ func (rd *Reader) Find(ctx context.Context, by Caller, entity eventlog.Entity, i
 		if rec = nil; entity != eventlog.EntityItem || beginningOf(st).kept(st.Job(id)) != nil {
 			rec = rd.present(st).complete(RecordIn(st, entity, id))
 		}
+		if item, ok := rec.(*api.Item); ok {
+			item.LatestRerun = latestRerun(st, st.Job(id))
+		}
 	}); err != nil {
 		return nil, err
 	}

@@ -209,7 +209,7 @@ func (v *snapshot) all(s selection) entries {
 
 // count counts a selection. It reads no entry if the kept counts tell.
 func (v *snapshot) count(s selection) (n int) {
-	if s.unstarted {
+	if s.unstarted != nil {
 		runs, items := s.parts()
 		return v.count(runs) + v.count(items)
 	}
@@ -249,7 +249,7 @@ func (v *snapshot) oldestFirst(s selection) ordered { return v.inOrder(s, projec
 
 // inOrder is newestFirst, or its reverse.
 func (v *snapshot) inOrder(s selection, after projection.Cursor, ascending bool) ordered {
-	if s.unstarted {
+	if s.unstarted != nil {
 		runs, items := s.parts()
 		return merged(v.inOrder(runs, after, ascending), v.inOrder(items, after, ascending), ascending)
 	}

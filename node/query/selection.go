@@ -10,8 +10,8 @@ import (
 // selection selects items or runs. Empty fields select all. Its methods return changed copies.
 type selection struct {
 	runs bool
-	// unstarted adds the queued items that have not begun to the runs. Only count and inOrder know it: see parts.
-	unstarted bool
+	// unstarted adds the items without a run that have one of these statuses. Only count and inOrder know it: see parts.
+	unstarted []projection.Status
 
 	// The store keeps counts by these fields.
 	statuses             []projection.Status // nil selects all, an empty list none
@@ -124,6 +124,20 @@ func (s selection) endedIn(p period) selection {
 
 	s.ended = p
 	return s.only(ended()...).that(func(e *projection.Entry) bool { return p.has(e.End().Time) })
+}
+
+// inTimeline selects the ended runs that the timeline has in a period. A failed run stands at its end, and others at their creation.
+func (s selection) inTimeline(p period) selection {
+	s.started.to = p.to
+	s.ended.from = max(s.ended.from, p.from)
+	s.itemsInScope = false // a failed successor counts in the row of its function
+
+	return s.only(ended()...).that(func(e *projection.Entry) bool {
+		if e.Status == projection.Failed {
+			return p.has(e.End().Time)
+		}
+		return p.has(e.RunSince())
+	})
 }
 
 // hasGroup reports whether the jobs of a group may be selected.

@@ -46,7 +46,7 @@ func (t *attempts) closeOverdue(now time.Time) {
 		}
 
 		if c := t.cancels[a.run]; c != nil && now.Sub(c.since) > toStop {
-			t.closeHung(a, command.EndedCanceled, command.Reported{})
+			t.closeHung(a, command.EndedCanceled, command.Reported{Stopped: eventlog.StopUnconfirmed})
 			continue
 		}
 

@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
@@ -192,6 +193,9 @@ func TestACancelDoesNotWaitForTheExecutorTimeout(t *testing.T) {
 		time.Sleep(time.Second)
 
 		h.wantFirstOfBurst("a", projection.Canceled)
+		if got := h.job("sci_a0000").Live.Run.Ended.Stopped; got != eventlog.StopUnconfirmed {
+			h.t.Errorf("the run was stopped as %q, want %q", got, eventlog.StopUnconfirmed)
+		}
 		h.judge()
 	})
 }

@@ -2,6 +2,7 @@ package service
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -63,6 +64,16 @@ func TestAFailureAccountsForTheMessagesOfAllItsRuns(t *testing.T) {
 		}
 
 		c.tellf(`run.failures {} => {"failures":[{"count":9,"other_runs":3,"messages":[{"message":"'g'","count":2,"run":%q},{},{},{},{"message":"'c'","count":1}]}]}`, last)
+
+		var listed []string
+		for _, message := range c.failuresAt("a", `{}`).Failures[0].Messages {
+			listed = append(listed, message.Run)
+		}
+		c.tellf(`run.count {"failure":%q,"except_messages":%q} => {"count":3}`, last, strings.Join(listed, ","))
+		c.tellf(`run.count {"failure":%q,"except_messages":"run_x"} => not_found except_messages`, last)
+		c.tellf(`run.retry_many {"same_message":true} => invalid failure`)
+		c.tellf(`run.retry_many {"failure":%q,"same_message":true} => {"retried":2}`, last)
+		c.tellf(`run.failures {} => {"failures":[{"count":9,"rerunning":2}]}`)
 	})
 }
 

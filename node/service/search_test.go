@@ -190,3 +190,31 @@ func TestATextIsRefused(t *testing.T) {
 		}
 	})
 }
+
+func TestASearchFindsTheJobsWithoutARun(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.tell(`function.create {"name":"belfry.aborted.shop","task":{"name":"belfry.aborted.shop"}}`)
+		r.tell(`function.create {"name":"mail","task":{"name":"shop.mail","on_abort":"belfry.aborted.shop"}}`)
+		for _, name := range []string{"thanks", "survey", "dunning"} {
+			shortPause()
+			r.tellf(`item.create {"name":%q,"function":"mail","after":"1h","data":{"order":4711}}`, name)
+		}
+
+		shortPause()
+		r.tell(`item.cancel {"id":"dunning"}`)
+		r.testCluster.end(r.must("a", "item.start", "", `{"id":"thanks"}`), command.EndedCompleted)
+
+		const all = `[{"name":"thanks","id":"run_…"},{"name":"dunning","status":"Canceled","id":"sci_…"},{"name":"survey","status":"Queued"}]`
+		r.tellAll(`run.search {"text":"4711","unstarted":true,"without_built_in":true} => {"records":` + all + `}
+			run.search {"text":"4711","unstarted":true,"status":"Canceled"} => {"records":[{"name":"dunning"}]}
+			run.search {"text":"4711"} => {"records":[{"name":"thanks"}]}
+			run.count {"name":"dun","unstarted":true} => {"count":1}
+			run.count {"name":"dun","pool":"default"} => {"count":0}
+			item.count {} => {"count":4}
+			item.count {"without_built_in":true} => {"count":3}`)
+
+		if found := r.pagesOf("run.search", `"text":"4711","unstarted":true,"limit":1`, func(api.Page[api.Meta]) {}); len(found) != 4 {
+			t.Errorf("the pages have %v, want three jobs and the abort report", found)
+		}
+	})
+}

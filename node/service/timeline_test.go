@@ -212,3 +212,25 @@ func TestTheTimelineTellsLateWorkFromUpcomingWork(t *testing.T) {
 			run.timeline {"since":"2000-01-01T00:00:30Z"} => {"late":2,"due":1,"due_late":null}`,
 	})
 }
+
+func TestAListHasTheRunsOfAnIntervalOfTheTimeline(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		const start = `{"id":"hello"}`
+		r.claim()
+		time.Sleep(time.Second)
+
+		since := eventlog.TimeOf(time.Now())
+		r.failForGood() // created before the interval
+		completed := r.startBy("function.run", start)
+		failsLater := r.startBy("function.run", start)
+		r.startBy("function.run", start)
+
+		shortPause()
+		until := eventlog.TimeOf(time.Now())
+		completed.succeed()
+		failsLater.failForGood()
+
+		r.tellf(`run.timeline {"since":%q,"until":%q} => {"ended":2,"failed":1}`, since, until)
+		r.tellf(`run.list {"since":%q,"until":%q,"in_timeline":true} => {"records":[{"id":%q},{"id":%q}]}`, since, until, completed.id, r.id)
+	})
+}

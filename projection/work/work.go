@@ -121,6 +121,34 @@ func (w Row) SuccessFor(run string) Run {
 	return w.Beside(run).last(func(r Run) bool { return r.Succeeded() && r.replaces(of) })
 }
 
+// LatestRerun is the newest rerun that was made after a run and stands for it: one of that run, or of an earlier or later
+// rerun of the same original.
+func (w Row) LatestRerun(run string) Run {
+	original := w.originalOf(w.Run(run))
+
+	for _, r := range slices.Backward(w.Beside(run).Runs) {
+		if r.ID == run {
+			break
+		}
+		if r.RetryOf == "" {
+			continue
+		}
+
+		if other := w.originalOf(r); other == original || other == "" || original == "" {
+			return r
+		}
+	}
+	return Run{}
+}
+
+// originalOf follows RetryOf to its end. It returns "" if the row has lost a run on the way.
+func (w Row) originalOf(run Run) string {
+	for run.RetryOf != "" {
+		run = w.Run(run.RetryOf)
+	}
+	return run.ID
+}
+
 // Settles says that a person has settled the work since a run has ended.
 func (w Row) Settles(run string) bool {
 	return w.Settlement != nil && w.Settlement.Seq >= w.Run(run).Seq

@@ -65,10 +65,11 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.Held]():        "reason limit until behind",
 
 		reflect.TypeFor[api.Item](): job + `title task_aliases data_from batch status run_date_time time_zone priority retry scheduled_by rule count led_by trace run waiting
-			started_date finished_date canceled_by start_within pool timeout held progress cold_start omitted successor first_run`,
+			started_date finished_date canceled_by start_within pool timeout held progress cold_start omitted successor first_run latest_rerun`,
 		reflect.TypeFor[api.Run](): job + `title task_aliases data_from source scheduled_for status attempt priority pool manual backfill function_version retry_of try draft rule called_by trace
 			called waiting has_steps file_count executor started_date finished_date lateness_ms retry_at canceled_by sandbox stopped held progress cold_start history_since
-			handled_by handles omitted successor outcome first_run rerun_warning`,
+			handled_by handles omitted successor outcome first_run rerun_warning chord latest_rerun resolved_by resolved_date`,
+		reflect.TypeFor[api.Rerun]():           "run status",
 		reflect.TypeFor[api.WorkOutcome]():     "status run",
 		reflect.TypeFor[eventlog.JobFailure](): "run function attempts first_scheduled_for",
 
@@ -92,7 +93,7 @@ func harmlessInFailures() map[reflect.Type]string {
 	return map[reflect.Type]string{
 		reflect.TypeFor[api.FailuresView]():    "failures more since resolved rules history_since attention more_attention attention_incomplete unanswered",
 		reflect.TypeFor[api.Attention]():       "id kind reason function automation trigger rule hook limit user blocked_by count estimated since until message",
-		reflect.TypeFor[api.Failure]():         "run function automation count first last has_steps triggers resolved_by resolved_date",
+		reflect.TypeFor[api.Failure]():         "run function automation count first last has_steps rerunning chord triggers resolved_by resolved_date",
 		reflect.TypeFor[api.ResolvedFailure](): "run function automation hook rule resolved_by resolved_date",
 		reflect.TypeFor[api.FailedRule]():      "rule count last",
 	}

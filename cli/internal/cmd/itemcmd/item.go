@@ -46,6 +46,7 @@ func filterFlags(in *api.ItemFilter) bind.Flags {
 		bind.String(&in.ListName, "list", "only items that imports of the list `NAME` have created"),
 		bind.Time(&in.DueAfter, "due-after", "only items due at `TIME` or later; 12h is 12 hours ago, +12h in 12 hours"),
 		bind.Time(&in.DueBefore, "due-before", "only items due before `TIME`; 12h is 12 hours ago, +12h in 12 hours"),
+		bind.Bool(&in.WithoutBuiltIn, "without-built-in", "no items of built-in tasks, such as celery.chord_unlock, unless they have failed"),
 	}
 }
 
@@ -85,10 +86,12 @@ func Entity() crud.Entity[api.Item] {
 	n.KeyOf = func(i api.Item) string { return i.Key }
 	n.WaitOf = func(i api.Item) *api.Wait { return i.Waiting }
 	n.HeldOf = func(i api.Item) *api.Held { return i.Held }
+	n.RerunOf = func(i api.Item) *api.Rerun { return i.LatestRerun }
 	n.InWords = func(i api.Item) map[string]string {
 		shown := describe.WaitFields(i.Waiting, i.Held)
 		shown["cold_start"] = describe.ColdStart(i.ColdStart)
 		shown["progress"] = describe.Progress(i.Progress)
+		shown["latest_rerun"] = describe.Rerun(i.LatestRerun)
 		return shown
 	}
 	n.Hint = func(i api.Item) string {

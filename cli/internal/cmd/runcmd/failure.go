@@ -91,12 +91,15 @@ func failureDetails(failures []api.Failure, since string) string {
 		}
 		fmt.Fprintln(&text, render.Printable(title))
 
+		var listed []string
 		for _, m := range f.Messages {
+			listed = append(listed, m.Run)
 			message := render.Printable(strings.Join(strings.Fields(m.Message), " "))
 			fmt.Fprintf(&text, "  %s: %s (%s)\n", render.Count(m.Count, "run"), message, m.Run)
 		}
 		if f.OtherRuns > 0 {
-			fmt.Fprintf(&text, "  %s with other messages: belfry run list --failure %s%s\n", render.Count(f.OtherRuns, "run"), f.Run, since)
+			fmt.Fprintf(&text, "  %s with other messages: belfry run list --failure %s --except-messages %s%s\n",
+				render.Count(f.OtherRuns, "run"), f.Run, strings.Join(listed, ","), since)
 		}
 	}
 

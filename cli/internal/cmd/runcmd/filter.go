@@ -14,6 +14,8 @@ type filterOptions struct {
 	request api.RunList
 	// These may be names: resolve puts their ids into the request.
 	trigger, item, calledBy *string
+	// These flags were given. A search has other defaults for them.
+	choseUnstarted, choseBuiltIn bool
 }
 
 // flags lacks --status, whose help differs between the commands.
@@ -40,12 +42,14 @@ func (o *filterOptions) flags() bind.Flags {
 		bind.String(&in.Approver, "approver", "only runs that wait for an approval from the user `ID`").NotEmpty(),
 		bind.OptionalString(&o.calledBy, "called-by", "only runs that steps of the run `NAME_OR_ID` have started").NotEmpty(),
 		bind.Bool(&in.Untriggered, "untriggered", "only runs of items and calls, not of schedules"),
-		bind.Bool(&in.WithoutBuiltIn, "without-built-in", "no runs of built-in tasks, such as celery.chord_unlock, unless they have failed"),
+		bind.Bool(&in.WithoutBuiltIn, "without-built-in", "no runs of built-in tasks, such as celery.chord_unlock, unless they have failed").Given(&o.choseBuiltIn),
 		bind.Bool(&in.InStats, "in-stats", "only runs that run stats counts: no canceled runs, reruns or test runs"),
 		bind.String(&in.RetryOf, "retry-of", "only reruns of the run `ID`"),
 		bind.String(&in.Batch, "batch", "only the reruns of one retry-many: the `BATCH` that it printed"),
 		bind.Bool(&in.Unresolved, "unresolved", "only runs that failed and still need attention"),
 		bind.String(&in.Failure, "failure", "only runs that need attention and failed with the same function and error as the run `ID`"),
+		bind.Bool(&in.SameMessage, "same-message", "with --failure, only runs whose error has exactly the message of that run"),
+		bind.String(&in.ExceptMessages, "except-messages", "with --failure, no runs with the message of one of the runs `IDS`, separated by commas"),
 	}
 }
 
@@ -89,6 +93,7 @@ func searchFilter() crud.Filter {
 	filter.Brief = &in.Brief
 	filter.Resolve = func(ctx context.Context, s *cmdkit.Session) error {
 		err := opts.resolve(ctx, s)
+		opts.findAllJobs()
 		opts.request.List = in.List
 		opts.request.Brief = in.Brief
 		in.RunList = opts.request
@@ -97,9 +102,20 @@ func searchFilter() crud.Filter {
 	return filter
 }
 
+// findAllJobs sets the defaults of a search. It hides built-in tasks, since their data repeats that of other tasks.
+func (o *filterOptions) findAllJobs() {
+	in := &o.request
+	if !o.choseUnstarted {
+		in.Unstarted = true
+	}
+	if !o.choseBuiltIn {
+		in.WithoutBuiltIn = in.Function == nil && in.Trigger == "" && in.Item == "" && in.Pool == ""
+	}
+}
+
 func (o *filterOptions) filter() crud.Filter {
 	in := &o.request
-	unstarted := bind.Bool(&in.Unstarted, "unstarted", "also the queued items that have not started")
+	unstarted := bind.Bool(&in.Unstarted, "unstarted", "also the items that are queued, or were canceled before their start").Given(&o.choseUnstarted)
 	return crud.Filter{
 		Request: in, Page: &in.List, Where: &in.Where, Brief: &in.Brief, Resolve: o.resolve, ShowsData: &in.Data,
 		Flags: append(bind.Flags{crud.StatusFilter(&in.Status), o.stateFlag(), unstarted}, o.flags()...),

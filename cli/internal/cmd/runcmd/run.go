@@ -23,7 +23,7 @@ func Command() cmdkit.Command {
 	n := runEntity()
 	return cmdkit.Group("run", n.Kind.About,
 		n.List(listFilter()),
-		n.Search(searchFilter(), func(r api.Run) *api.TextMatch { return r.Match }),
+		searchRuns(n),
 		n.Count(listFilter()),
 		runTimeline(),
 		runQueueHistory(),
@@ -47,10 +47,19 @@ func Command() cmdkit.Command {
 	)
 }
 
+func searchRuns(n crud.Entity[api.Run]) cmdkit.Command {
+	cmd := n.Search(searchFilter(), func(r api.Run) *api.TextMatch { return r.Match })
+	cmd.Usage = "find runs, and items that have not started, by a text in their name, title, key, data, result, error or output"
+	return cmd
+}
+
 func cancelRun(n crud.Entity[api.Run]) cmdkit.Command {
 	n.AfterChange = func(_ context.Context, s *cmdkit.Session, r api.Run) {
 		if r.Successor != "" {
 			s.Term.Note("the run had handed its work on, and its successors are canceled")
+		}
+		if r.Stopped == eventlog.StopUnconfirmed {
+			s.Term.Note("the executor %s has not confirmed the stop, so the code may still run: check its machine", r.Executor)
 		}
 	}
 	return n.Cancel("stop one run")
@@ -80,6 +89,7 @@ func runEntity() crud.Entity[api.Run] {
 	n.KeyOf = func(r api.Run) string { return r.Key }
 	n.WaitOf = func(r api.Run) *api.Wait { return r.Waiting }
 	n.HeldOf = func(r api.Run) *api.Held { return r.Held }
+	n.RerunOf = func(r api.Run) *api.Rerun { return r.LatestRerun }
 	return n
 }
 
@@ -121,6 +131,7 @@ func runFields(r api.Run) map[string]string {
 	shown["cold_start"] = describe.ColdStart(r.ColdStart)
 	shown["progress"] = describe.Progress(r.Progress)
 	shown["steps"] = describe.Steps(r)
+	shown["latest_rerun"] = describe.Rerun(r.LatestRerun)
 
 	if !slices.ContainsFunc(r.Steps, func(s api.RunStep) bool { return !strings.HasPrefix(s.Name, "Celery retry ") }) {
 		shown["steps"] = fmt.Sprintf("only Celery's retries (%d)", len(r.Steps))

@@ -1,6 +1,7 @@
 package crud
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/cli/internal/show/terminal"
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
 )
 
 // ColumnsFor returns the columns of a table of records. It has KEY if one of them has a key, and says what they wait for
@@ -31,6 +33,9 @@ func (n Entity[R]) ColumnsFor(term *terminal.Terminal, records []R) []render.Col
 	}
 	if n.HeldOf != nil && slices.ContainsFunc(records, func(r R) bool { return n.HeldOf(r) != nil }) {
 		after("STATUS", render.Column[R]{Head: "HELD", Cell: func(r R) string { return describe.HeldInShort(n.HeldOf(r)) }})
+	}
+	if n.RerunOf != nil && slices.ContainsFunc(records, func(r R) bool { return n.RerunOf(r) != nil }) {
+		after("STATUS", render.Column[R]{Head: "RERUN", Cell: func(r R) string { return string(cmp.Or(n.RerunOf(r), &api.Rerun{}).Status) }})
 	}
 
 	hasTitles := n.Kind.Entity == eventlog.EntityItem || n.Kind.Entity == eventlog.EntityRun

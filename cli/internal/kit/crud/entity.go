@@ -29,6 +29,8 @@ type Entity[R any] struct {
 	WaitOf func(R) *api.Wait
 	// HeldOf returns why a due item or run does not start, if it is held. It is nil for other records.
 	HeldOf func(R) *api.Held
+	// RerunOf returns the latest rerun of an item or a run, if it has one. It is nil for other records.
+	RerunOf func(R) *api.Rerun
 	// InWords returns texts that get shows in place of the JSON of some fields. Optional.
 	InWords func(R) map[string]string
 	// CheckUpdate may refuse the request of update before it is sent. Optional.

@@ -307,6 +307,8 @@ export interface Failure {
   messages?: FailureMessage[]
   other_runs?: number
   has_steps?: boolean
+  rerunning?: number
+  chord?: string
   triggers: Ref[]
   resolved_by?: string
   resolved_date?: string
@@ -658,6 +660,7 @@ export interface Item extends Meta {
   task_aliases?: string[]
   successor?: string
   first_run?: string
+  latest_rerun?: Rerun
   /** the id of the user who canceled it */
   canceled_by?: string
   /** why it was canceled */
@@ -1150,6 +1153,11 @@ export interface Reloaded {
   nodes: ReloadResult[]
 }
 
+export interface Rerun {
+  run: string
+  status: Status
+}
+
 export interface ResolvedFailure {
   id: string
   run: string
@@ -1381,7 +1389,7 @@ export interface Run extends Meta {
   logs_truncated?: boolean
   /** the sandbox level in which the last attempt ran */
   sandbox?: string
-  /** how a canceled or timed-out run ended: its code stopped when `asked`, or was `killed` */
+  /** how a canceled or timed-out run ended: its code stopped when `asked`, or was `killed`. After `unconfirmed`, its executor was silent or stuck, so the code may have continued */
   stopped?: string
   /** how many files it has attached; `run.files` lists them */
   file_count?: number
@@ -1394,6 +1402,10 @@ export interface Run extends Meta {
   outcome?: WorkOutcome
   first_run?: string
   rerun_warning?: string
+  chord?: string
+  latest_rerun?: Rerun
+  resolved_by?: string
+  resolved_date?: string
   handled_by?: string
   handles?: JobFailure
   /** the fields that a list with `brief` has left out or shortened */

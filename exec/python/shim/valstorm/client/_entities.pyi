@@ -806,6 +806,7 @@ class ItemOperations:
         list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
+        without_built_in: bool | None = ...,
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
         expired_since: _String | None = ...,
@@ -828,6 +829,7 @@ class ItemOperations:
             list: selects the items that imports of the list with this name have made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
+            without_built_in: leaves out the items of built-in tasks, such as celery.chord_unlock, unless they have failed
             order: sorts by due time if it is `due`. Defaults to the newest first
             where: selects by values in the data, such as {"customer.id": 5}
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
@@ -848,6 +850,7 @@ class ItemOperations:
         list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
+        without_built_in: bool | None = ...,
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
         expired_since: _String | None = ...,
@@ -872,6 +875,7 @@ class ItemOperations:
             list: selects the items that imports of the list with this name have made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
+            without_built_in: leaves out the items of built-in tasks, such as celery.chord_unlock, unless they have failed
             order: sorts by due time if it is `due`. Defaults to the newest first
             where: selects by values in the data, such as {"customer.id": 5}
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
@@ -894,6 +898,7 @@ class ItemOperations:
         list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
+        without_built_in: bool | None = ...,
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
         expired_since: _String | None = ...,
@@ -915,6 +920,7 @@ class ItemOperations:
             list: selects the items that imports of the list with this name have made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
+            without_built_in: leaves out the items of built-in tasks, such as celery.chord_unlock, unless they have failed
             order: sorts by due time if it is `due`. Defaults to the newest first
             where: selects by values in the data, such as {"customer.id": 5}
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
@@ -982,6 +988,7 @@ class ItemOperations:
         list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
+        without_built_in: bool | None = ...,
         set: ItemMoveInput | _Object,
         dry_run: bool | None = ...,
         request_id: str | None = ...,
@@ -999,6 +1006,7 @@ class ItemOperations:
             list: selects the items that imports of the list with this name have made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
+            without_built_in: leaves out the items of built-in tasks, such as celery.chord_unlock, unless they have failed
             set: the new time
             dry_run: stores nothing, and shows what the request would do
         """
@@ -1038,6 +1046,7 @@ class ItemOperations:
         list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
+        without_built_in: bool | None = ...,
         reason: _String | None = ...,
         dry_run: bool | None = ...,
         request_id: str | None = ...,
@@ -1055,6 +1064,7 @@ class ItemOperations:
             list: selects the items that imports of the list with this name have made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
+            without_built_in: leaves out the items of built-in tasks, such as celery.chord_unlock, unless they have failed
             reason: the reason, for people
             dry_run: stores nothing, and shows what the request would do
         """
@@ -2243,6 +2253,8 @@ class RunOperations:
         expired_since: _String | None = ...,
         unresolved: bool | None = ...,
         failure: _String | None = ...,
+        same_message: bool | None = ...,
+        except_messages: _String | None = ...,
         called_by: _String | None = ...,
         waiting: bool | None = ...,
         approver: _String | None = ...,
@@ -2251,6 +2263,7 @@ class RunOperations:
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
+        in_timeline: bool | None = ...,
         batch: _String | None = ...,
         pool: _String | None = ...,
         executor: _String | None = ...,
@@ -2285,6 +2298,8 @@ class RunOperations:
             expired_since: selects the runs that missed their start_within since this time, and have no rerun or backfill
             unresolved: selects failed runs that still need attention: their work is neither done nor waived, and no run of the same schedule that began after the failure has completed
             failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
+            same_message: narrows `failure` to the runs whose error has exactly the message of that run
+            except_messages: narrows `failure`. It has ids of failed runs, separated by commas, and leaves out the runs with their messages
             called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
             approver: selects the runs that wait for a signal from the user with this id
@@ -2293,11 +2308,12 @@ class RunOperations:
             untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
+            in_timeline: selects the ended runs that run.timeline has in past. `since` and `until` then bound the end of a failed run
             batch: selects the runs that one `run.retry_many` started, by the value in its response
-            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It implies `unstarted`
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It adds the queued items, as `unstarted` does
             executor: selects the runs whose last attempt the executor of this name has or had
-            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
-            unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It adds the queued items, as `unstarted` does
+            unstarted: adds the items that have no run: those that are queued, and those that were canceled before their start. Each appears as a run with the id and the created_date of its item
             order: oldest lists the oldest first; defaults to the newest first
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
@@ -2325,6 +2341,8 @@ class RunOperations:
         expired_since: _String | None = ...,
         unresolved: bool | None = ...,
         failure: _String | None = ...,
+        same_message: bool | None = ...,
+        except_messages: _String | None = ...,
         called_by: _String | None = ...,
         waiting: bool | None = ...,
         approver: _String | None = ...,
@@ -2333,6 +2351,7 @@ class RunOperations:
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
+        in_timeline: bool | None = ...,
         batch: _String | None = ...,
         pool: _String | None = ...,
         executor: _String | None = ...,
@@ -2369,6 +2388,8 @@ class RunOperations:
             expired_since: selects the runs that missed their start_within since this time, and have no rerun or backfill
             unresolved: selects failed runs that still need attention: their work is neither done nor waived, and no run of the same schedule that began after the failure has completed
             failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
+            same_message: narrows `failure` to the runs whose error has exactly the message of that run
+            except_messages: narrows `failure`. It has ids of failed runs, separated by commas, and leaves out the runs with their messages
             called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
             approver: selects the runs that wait for a signal from the user with this id
@@ -2377,11 +2398,12 @@ class RunOperations:
             untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
+            in_timeline: selects the ended runs that run.timeline has in past. `since` and `until` then bound the end of a failed run
             batch: selects the runs that one `run.retry_many` started, by the value in its response
-            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It implies `unstarted`
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It adds the queued items, as `unstarted` does
             executor: selects the runs whose last attempt the executor of this name has or had
-            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
-            unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It adds the queued items, as `unstarted` does
+            unstarted: adds the items that have no run: those that are queued, and those that were canceled before their start. Each appears as a run with the id and the created_date of its item
             order: oldest lists the oldest first; defaults to the newest first
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
@@ -2411,6 +2433,8 @@ class RunOperations:
         expired_since: _String | None = ...,
         unresolved: bool | None = ...,
         failure: _String | None = ...,
+        same_message: bool | None = ...,
+        except_messages: _String | None = ...,
         called_by: _String | None = ...,
         waiting: bool | None = ...,
         approver: _String | None = ...,
@@ -2419,6 +2443,7 @@ class RunOperations:
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
+        in_timeline: bool | None = ...,
         batch: _String | None = ...,
         pool: _String | None = ...,
         executor: _String | None = ...,
@@ -2452,6 +2477,8 @@ class RunOperations:
             expired_since: selects the runs that missed their start_within since this time, and have no rerun or backfill
             unresolved: selects failed runs that still need attention: their work is neither done nor waived, and no run of the same schedule that began after the failure has completed
             failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
+            same_message: narrows `failure` to the runs whose error has exactly the message of that run
+            except_messages: narrows `failure`. It has ids of failed runs, separated by commas, and leaves out the runs with their messages
             called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
             approver: selects the runs that wait for a signal from the user with this id
@@ -2460,11 +2487,12 @@ class RunOperations:
             untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
+            in_timeline: selects the ended runs that run.timeline has in past. `since` and `until` then bound the end of a failed run
             batch: selects the runs that one `run.retry_many` started, by the value in its response
-            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It implies `unstarted`
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It adds the queued items, as `unstarted` does
             executor: selects the runs whose last attempt the executor of this name has or had
-            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
-            unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It adds the queued items, as `unstarted` does
+            unstarted: adds the items that have no run: those that are queued, and those that were canceled before their start. Each appears as a run with the id and the created_date of its item
             order: oldest lists the oldest first; defaults to the newest first
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
@@ -2679,6 +2707,8 @@ class RunOperations:
         expired_since: _String | None = ...,
         unresolved: bool | None = ...,
         failure: _String | None = ...,
+        same_message: bool | None = ...,
+        except_messages: _String | None = ...,
         called_by: _String | None = ...,
         waiting: bool | None = ...,
         approver: _String | None = ...,
@@ -2687,6 +2717,7 @@ class RunOperations:
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
+        in_timeline: bool | None = ...,
         batch: _String | None = ...,
         pool: _String | None = ...,
         executor: _String | None = ...,
@@ -2720,6 +2751,8 @@ class RunOperations:
             expired_since: selects the runs that missed their start_within since this time, and have no rerun or backfill
             unresolved: selects failed runs that still need attention: their work is neither done nor waived, and no run of the same schedule that began after the failure has completed
             failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
+            same_message: narrows `failure` to the runs whose error has exactly the message of that run
+            except_messages: narrows `failure`. It has ids of failed runs, separated by commas, and leaves out the runs with their messages
             called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
             approver: selects the runs that wait for a signal from the user with this id
@@ -2728,11 +2761,12 @@ class RunOperations:
             untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
+            in_timeline: selects the ended runs that run.timeline has in past. `since` and `until` then bound the end of a failed run
             batch: selects the runs that one `run.retry_many` started, by the value in its response
-            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It implies `unstarted`
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It adds the queued items, as `unstarted` does
             executor: selects the runs whose last attempt the executor of this name has or had
-            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
-            unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It adds the queued items, as `unstarted` does
+            unstarted: adds the items that have no run: those that are queued, and those that were canceled before their start. Each appears as a run with the id and the created_date of its item
             ids: selects these runs; an empty list selects none
             runs_only: spares the items that have not begun, so the request cancels only what run.list shows
             moved: true if another broker now has these tasks, so their application is not told of a revoke. It needs the status Queued
@@ -2820,6 +2854,8 @@ class RunOperations:
         expired_since: _String | None = ...,
         unresolved: bool | None = ...,
         failure: _String | None = ...,
+        same_message: bool | None = ...,
+        except_messages: _String | None = ...,
         called_by: _String | None = ...,
         waiting: bool | None = ...,
         approver: _String | None = ...,
@@ -2828,6 +2864,7 @@ class RunOperations:
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
+        in_timeline: bool | None = ...,
         batch: _String | None = ...,
         pool: _String | None = ...,
         executor: _String | None = ...,
@@ -2862,6 +2899,8 @@ class RunOperations:
             expired_since: selects the runs that missed their start_within since this time, and have no rerun or backfill
             unresolved: selects failed runs that still need attention: their work is neither done nor waived, and no run of the same schedule that began after the failure has completed
             failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
+            same_message: narrows `failure` to the runs whose error has exactly the message of that run
+            except_messages: narrows `failure`. It has ids of failed runs, separated by commas, and leaves out the runs with their messages
             called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
             approver: selects the runs that wait for a signal from the user with this id
@@ -2870,8 +2909,9 @@ class RunOperations:
             untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
+            in_timeline: selects the ended runs that run.timeline has in past. `since` and `until` then bound the end of a failed run
             batch: selects the runs that one `run.retry_many` started, by the value in its response
-            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It implies `unstarted`
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It adds the queued items, as `unstarted` does
             executor: selects the runs whose last attempt the executor of this name has or had
             ids: selects these runs; an empty list selects none
             dry_run: stores nothing, and shows what the request would do
@@ -3257,6 +3297,7 @@ class Entities:
         list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
+        without_built_in: bool | None = ...,
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
         expired_since: _String | None = ...,
@@ -3280,6 +3321,7 @@ class Entities:
         list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
+        without_built_in: bool | None = ...,
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
         expired_since: _String | None = ...,
@@ -3372,6 +3414,8 @@ class Entities:
         expired_since: _String | None = ...,
         unresolved: bool | None = ...,
         failure: _String | None = ...,
+        same_message: bool | None = ...,
+        except_messages: _String | None = ...,
         called_by: _String | None = ...,
         waiting: bool | None = ...,
         approver: _String | None = ...,
@@ -3380,6 +3424,7 @@ class Entities:
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
+        in_timeline: bool | None = ...,
         batch: _String | None = ...,
         pool: _String | None = ...,
         executor: _String | None = ...,
@@ -3415,6 +3460,8 @@ class Entities:
         expired_since: _String | None = ...,
         unresolved: bool | None = ...,
         failure: _String | None = ...,
+        same_message: bool | None = ...,
+        except_messages: _String | None = ...,
         called_by: _String | None = ...,
         waiting: bool | None = ...,
         approver: _String | None = ...,
@@ -3423,6 +3470,7 @@ class Entities:
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
+        in_timeline: bool | None = ...,
         batch: _String | None = ...,
         pool: _String | None = ...,
         executor: _String | None = ...,
@@ -4287,6 +4335,7 @@ class AsyncItemOperations:
         list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
+        without_built_in: bool | None = ...,
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
         expired_since: _String | None = ...,
@@ -4309,6 +4358,7 @@ class AsyncItemOperations:
             list: selects the items that imports of the list with this name have made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
+            without_built_in: leaves out the items of built-in tasks, such as celery.chord_unlock, unless they have failed
             order: sorts by due time if it is `due`. Defaults to the newest first
             where: selects by values in the data, such as {"customer.id": 5}
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
@@ -4329,6 +4379,7 @@ class AsyncItemOperations:
         list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
+        without_built_in: bool | None = ...,
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
         expired_since: _String | None = ...,
@@ -4353,6 +4404,7 @@ class AsyncItemOperations:
             list: selects the items that imports of the list with this name have made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
+            without_built_in: leaves out the items of built-in tasks, such as celery.chord_unlock, unless they have failed
             order: sorts by due time if it is `due`. Defaults to the newest first
             where: selects by values in the data, such as {"customer.id": 5}
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
@@ -4375,6 +4427,7 @@ class AsyncItemOperations:
         list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
+        without_built_in: bool | None = ...,
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
         expired_since: _String | None = ...,
@@ -4396,6 +4449,7 @@ class AsyncItemOperations:
             list: selects the items that imports of the list with this name have made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
+            without_built_in: leaves out the items of built-in tasks, such as celery.chord_unlock, unless they have failed
             order: sorts by due time if it is `due`. Defaults to the newest first
             where: selects by values in the data, such as {"customer.id": 5}
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
@@ -4463,6 +4517,7 @@ class AsyncItemOperations:
         list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
+        without_built_in: bool | None = ...,
         set: ItemMoveInput | _Object,
         dry_run: bool | None = ...,
         request_id: str | None = ...,
@@ -4480,6 +4535,7 @@ class AsyncItemOperations:
             list: selects the items that imports of the list with this name have made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
+            without_built_in: leaves out the items of built-in tasks, such as celery.chord_unlock, unless they have failed
             set: the new time
             dry_run: stores nothing, and shows what the request would do
         """
@@ -4519,6 +4575,7 @@ class AsyncItemOperations:
         list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
+        without_built_in: bool | None = ...,
         reason: _String | None = ...,
         dry_run: bool | None = ...,
         request_id: str | None = ...,
@@ -4536,6 +4593,7 @@ class AsyncItemOperations:
             list: selects the items that imports of the list with this name have made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
+            without_built_in: leaves out the items of built-in tasks, such as celery.chord_unlock, unless they have failed
             reason: the reason, for people
             dry_run: stores nothing, and shows what the request would do
         """
@@ -5724,6 +5782,8 @@ class AsyncRunOperations:
         expired_since: _String | None = ...,
         unresolved: bool | None = ...,
         failure: _String | None = ...,
+        same_message: bool | None = ...,
+        except_messages: _String | None = ...,
         called_by: _String | None = ...,
         waiting: bool | None = ...,
         approver: _String | None = ...,
@@ -5732,6 +5792,7 @@ class AsyncRunOperations:
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
+        in_timeline: bool | None = ...,
         batch: _String | None = ...,
         pool: _String | None = ...,
         executor: _String | None = ...,
@@ -5766,6 +5827,8 @@ class AsyncRunOperations:
             expired_since: selects the runs that missed their start_within since this time, and have no rerun or backfill
             unresolved: selects failed runs that still need attention: their work is neither done nor waived, and no run of the same schedule that began after the failure has completed
             failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
+            same_message: narrows `failure` to the runs whose error has exactly the message of that run
+            except_messages: narrows `failure`. It has ids of failed runs, separated by commas, and leaves out the runs with their messages
             called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
             approver: selects the runs that wait for a signal from the user with this id
@@ -5774,11 +5837,12 @@ class AsyncRunOperations:
             untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
+            in_timeline: selects the ended runs that run.timeline has in past. `since` and `until` then bound the end of a failed run
             batch: selects the runs that one `run.retry_many` started, by the value in its response
-            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It implies `unstarted`
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It adds the queued items, as `unstarted` does
             executor: selects the runs whose last attempt the executor of this name has or had
-            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
-            unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It adds the queued items, as `unstarted` does
+            unstarted: adds the items that have no run: those that are queued, and those that were canceled before their start. Each appears as a run with the id and the created_date of its item
             order: oldest lists the oldest first; defaults to the newest first
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
@@ -5806,6 +5870,8 @@ class AsyncRunOperations:
         expired_since: _String | None = ...,
         unresolved: bool | None = ...,
         failure: _String | None = ...,
+        same_message: bool | None = ...,
+        except_messages: _String | None = ...,
         called_by: _String | None = ...,
         waiting: bool | None = ...,
         approver: _String | None = ...,
@@ -5814,6 +5880,7 @@ class AsyncRunOperations:
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
+        in_timeline: bool | None = ...,
         batch: _String | None = ...,
         pool: _String | None = ...,
         executor: _String | None = ...,
@@ -5850,6 +5917,8 @@ class AsyncRunOperations:
             expired_since: selects the runs that missed their start_within since this time, and have no rerun or backfill
             unresolved: selects failed runs that still need attention: their work is neither done nor waived, and no run of the same schedule that began after the failure has completed
             failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
+            same_message: narrows `failure` to the runs whose error has exactly the message of that run
+            except_messages: narrows `failure`. It has ids of failed runs, separated by commas, and leaves out the runs with their messages
             called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
             approver: selects the runs that wait for a signal from the user with this id
@@ -5858,11 +5927,12 @@ class AsyncRunOperations:
             untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
+            in_timeline: selects the ended runs that run.timeline has in past. `since` and `until` then bound the end of a failed run
             batch: selects the runs that one `run.retry_many` started, by the value in its response
-            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It implies `unstarted`
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It adds the queued items, as `unstarted` does
             executor: selects the runs whose last attempt the executor of this name has or had
-            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
-            unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It adds the queued items, as `unstarted` does
+            unstarted: adds the items that have no run: those that are queued, and those that were canceled before their start. Each appears as a run with the id and the created_date of its item
             order: oldest lists the oldest first; defaults to the newest first
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
@@ -5892,6 +5962,8 @@ class AsyncRunOperations:
         expired_since: _String | None = ...,
         unresolved: bool | None = ...,
         failure: _String | None = ...,
+        same_message: bool | None = ...,
+        except_messages: _String | None = ...,
         called_by: _String | None = ...,
         waiting: bool | None = ...,
         approver: _String | None = ...,
@@ -5900,6 +5972,7 @@ class AsyncRunOperations:
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
+        in_timeline: bool | None = ...,
         batch: _String | None = ...,
         pool: _String | None = ...,
         executor: _String | None = ...,
@@ -5933,6 +6006,8 @@ class AsyncRunOperations:
             expired_since: selects the runs that missed their start_within since this time, and have no rerun or backfill
             unresolved: selects failed runs that still need attention: their work is neither done nor waived, and no run of the same schedule that began after the failure has completed
             failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
+            same_message: narrows `failure` to the runs whose error has exactly the message of that run
+            except_messages: narrows `failure`. It has ids of failed runs, separated by commas, and leaves out the runs with their messages
             called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
             approver: selects the runs that wait for a signal from the user with this id
@@ -5941,11 +6016,12 @@ class AsyncRunOperations:
             untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
+            in_timeline: selects the ended runs that run.timeline has in past. `since` and `until` then bound the end of a failed run
             batch: selects the runs that one `run.retry_many` started, by the value in its response
-            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It implies `unstarted`
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It adds the queued items, as `unstarted` does
             executor: selects the runs whose last attempt the executor of this name has or had
-            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
-            unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It adds the queued items, as `unstarted` does
+            unstarted: adds the items that have no run: those that are queued, and those that were canceled before their start. Each appears as a run with the id and the created_date of its item
             order: oldest lists the oldest first; defaults to the newest first
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
@@ -6160,6 +6236,8 @@ class AsyncRunOperations:
         expired_since: _String | None = ...,
         unresolved: bool | None = ...,
         failure: _String | None = ...,
+        same_message: bool | None = ...,
+        except_messages: _String | None = ...,
         called_by: _String | None = ...,
         waiting: bool | None = ...,
         approver: _String | None = ...,
@@ -6168,6 +6246,7 @@ class AsyncRunOperations:
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
+        in_timeline: bool | None = ...,
         batch: _String | None = ...,
         pool: _String | None = ...,
         executor: _String | None = ...,
@@ -6201,6 +6280,8 @@ class AsyncRunOperations:
             expired_since: selects the runs that missed their start_within since this time, and have no rerun or backfill
             unresolved: selects failed runs that still need attention: their work is neither done nor waived, and no run of the same schedule that began after the failure has completed
             failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
+            same_message: narrows `failure` to the runs whose error has exactly the message of that run
+            except_messages: narrows `failure`. It has ids of failed runs, separated by commas, and leaves out the runs with their messages
             called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
             approver: selects the runs that wait for a signal from the user with this id
@@ -6209,11 +6290,12 @@ class AsyncRunOperations:
             untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
+            in_timeline: selects the ended runs that run.timeline has in past. `since` and `until` then bound the end of a failed run
             batch: selects the runs that one `run.retry_many` started, by the value in its response
-            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It implies `unstarted`
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It adds the queued items, as `unstarted` does
             executor: selects the runs whose last attempt the executor of this name has or had
-            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
-            unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It adds the queued items, as `unstarted` does
+            unstarted: adds the items that have no run: those that are queued, and those that were canceled before their start. Each appears as a run with the id and the created_date of its item
             ids: selects these runs; an empty list selects none
             runs_only: spares the items that have not begun, so the request cancels only what run.list shows
             moved: true if another broker now has these tasks, so their application is not told of a revoke. It needs the status Queued
@@ -6301,6 +6383,8 @@ class AsyncRunOperations:
         expired_since: _String | None = ...,
         unresolved: bool | None = ...,
         failure: _String | None = ...,
+        same_message: bool | None = ...,
+        except_messages: _String | None = ...,
         called_by: _String | None = ...,
         waiting: bool | None = ...,
         approver: _String | None = ...,
@@ -6309,6 +6393,7 @@ class AsyncRunOperations:
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
+        in_timeline: bool | None = ...,
         batch: _String | None = ...,
         pool: _String | None = ...,
         executor: _String | None = ...,
@@ -6343,6 +6428,8 @@ class AsyncRunOperations:
             expired_since: selects the runs that missed their start_within since this time, and have no rerun or backfill
             unresolved: selects failed runs that still need attention: their work is neither done nor waived, and no run of the same schedule that began after the failure has completed
             failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
+            same_message: narrows `failure` to the runs whose error has exactly the message of that run
+            except_messages: narrows `failure`. It has ids of failed runs, separated by commas, and leaves out the runs with their messages
             called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
             approver: selects the runs that wait for a signal from the user with this id
@@ -6351,8 +6438,9 @@ class AsyncRunOperations:
             untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
+            in_timeline: selects the ended runs that run.timeline has in past. `since` and `until` then bound the end of a failed run
             batch: selects the runs that one `run.retry_many` started, by the value in its response
-            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It implies `unstarted`
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It adds the queued items, as `unstarted` does
             executor: selects the runs whose last attempt the executor of this name has or had
             ids: selects these runs; an empty list selects none
             dry_run: stores nothing, and shows what the request would do
@@ -6738,6 +6826,7 @@ class AsyncEntities:
         list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
+        without_built_in: bool | None = ...,
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
         expired_since: _String | None = ...,
@@ -6761,6 +6850,7 @@ class AsyncEntities:
         list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
+        without_built_in: bool | None = ...,
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
         expired_since: _String | None = ...,
@@ -6853,6 +6943,8 @@ class AsyncEntities:
         expired_since: _String | None = ...,
         unresolved: bool | None = ...,
         failure: _String | None = ...,
+        same_message: bool | None = ...,
+        except_messages: _String | None = ...,
         called_by: _String | None = ...,
         waiting: bool | None = ...,
         approver: _String | None = ...,
@@ -6861,6 +6953,7 @@ class AsyncEntities:
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
+        in_timeline: bool | None = ...,
         batch: _String | None = ...,
         pool: _String | None = ...,
         executor: _String | None = ...,
@@ -6896,6 +6989,8 @@ class AsyncEntities:
         expired_since: _String | None = ...,
         unresolved: bool | None = ...,
         failure: _String | None = ...,
+        same_message: bool | None = ...,
+        except_messages: _String | None = ...,
         called_by: _String | None = ...,
         waiting: bool | None = ...,
         approver: _String | None = ...,
@@ -6904,6 +6999,7 @@ class AsyncEntities:
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
+        in_timeline: bool | None = ...,
         batch: _String | None = ...,
         pool: _String | None = ...,
         executor: _String | None = ...,

@@ -809,7 +809,7 @@ class ExecutorRun(_ExecutorRunKeywords):
 class Executors(TypedDict):
     """Executors is the response of cluster.executors."""
     executors: list[Executor]
-    """those that send heartbeats, and the silent ones that still have runs, by name"""
+    """those that send heartbeats, and the silent ones that still have runs, by name. A request with a name also gets an executor without runs that has lately fallen silent"""
     more: NotRequired[int]
     """counts the executors that are left out, as the response would be too long"""
 
@@ -857,6 +857,10 @@ class Failure(TypedDict):
     """how many runs have a message that `messages` leaves out"""
     has_steps: NotRequired[bool]
     """true if these runs may have finished steps, which a rerun runs again unless it has `keep_steps`"""
+    rerunning: NotRequired[int]
+    """how many of these runs have a rerun that is queued or in progress"""
+    chord: NotRequired[Literal["waits", "lost"]]
+    """set if `run` stands for a failed chord, so that its own rerun does not help"""
     triggers: list[Ref]
     """the schedules whose runs failed: at most `10`"""
     resolved_by: NotRequired[str]
@@ -1435,6 +1439,8 @@ class Item(TypedDict):
     """the first item to which its completed task has handed its work on, as by Celery's replace"""
     first_run: NotRequired[str]
     """the run whose work it continues as a successor"""
+    latest_rerun: NotRequired[Rerun]
+    """set if it has failed or was canceled, and its run has a rerun. Only item.get, lists and searches have it"""
     canceled_by: NotRequired[str]
     """the id of the user who canceled it"""
     cancel_reason: NotRequired[str]
@@ -1604,6 +1610,8 @@ class ItemResult(TypedDict):
     """the first item to which its completed task has handed its work on, as by Celery's replace"""
     first_run: NotRequired[str]
     """the run whose work it continues as a successor"""
+    latest_rerun: NotRequired[Rerun]
+    """set if it has failed or was canceled, and its run has a rerun. Only item.get, lists and searches have it"""
     canceled_by: NotRequired[str]
     """the id of the user who canceled it"""
     cancel_reason: NotRequired[str]
@@ -2558,6 +2566,13 @@ class Removal(TypedDict):
     waits_for: NotRequired[str]
     """what must happen before the next step; "" in the first moment"""
 
+class Rerun(TypedDict):
+    """Rerun is the latest rerun of a run. Reruns of its reruns count too, and so does a backfill or a successor that has done its work."""
+    run: str
+    """its id"""
+    status: Literal["Queued", "Processing", "Completed", "Failed", "Canceled"]
+    """its status, or that of its successors if it has handed its work on"""
+
 class ResolvedFailure(TypedDict):
     """ResolvedFailure is a failure that a user has resolved."""
     id: str
@@ -3000,8 +3015,8 @@ class Run(_RunKeywords):
     """`true` if `run.logs` has more output"""
     sandbox: NotRequired[Literal["none", "process", "restricted", "isolated", ""]]
     """the sandbox level in which the last attempt ran"""
-    stopped: NotRequired[Literal["asked", "killed"]]
-    """how a canceled or timed-out run ended: its code stopped when `asked`, or was `killed`"""
+    stopped: NotRequired[Literal["asked", "killed", "unconfirmed"]]
+    """how a canceled or timed-out run ended: its code stopped when `asked`, or was `killed`. After `unconfirmed`, its executor was silent or stuck, so the code may have continued"""
     file_count: NotRequired[int]
     """how many files it has attached; `run.files` lists them"""
     note: NotRequired[str]
@@ -3018,6 +3033,14 @@ class Run(_RunKeywords):
     """the run whose work it continues as a successor"""
     rerun_warning: NotRequired[str]
     """says what a rerun cannot achieve. Only run.get has it"""
+    chord: NotRequired[Literal["waits", "lost"]]
+    """set if it stands for a failed chord, so that its own rerun does not help. Only run.get has it"""
+    latest_rerun: NotRequired[Rerun]
+    """set if it has failed or was canceled, and has a rerun. Only run.get, lists and searches have it"""
+    resolved_by: NotRequired[str]
+    """the id of the user who has resolved its failure. Only run.get has it"""
+    resolved_date: NotRequired[str]
+    """when that user has resolved it"""
     handled_by: NotRequired[str]
     """the id of the run of its failure handler, or of the item until that begins. Only run.get has it"""
     handles: NotRequired[JobFailure]

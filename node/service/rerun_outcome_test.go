@@ -1,0 +1,95 @@
+package service
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/command"
+)
+
+func TestAFailedJobShowsItsLatestRerun(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		item := r.startBy("item.create", `{"name":"charge","function":"hello","after":"0s"}`)
+		item.failForGood()
+		first := r.job(eventlog.RunOfItem(item.id))
+		first.tell(`run.get {"id":"$r"} => {"latest_rerun":null}`)
+
+		second := first.rerun()
+		second.tell(`item.list {} => {"records":[{"latest_rerun":{"run":"$r","status":"Queued"}}]}`)
+		r.tell(`run.failures {} => {"failures":[{"count":1,"rerunning":1}]}`)
+
+		second.claim()
+		second.failForGood()
+		r.tell(`run.failures {} => {"failures":[{"count":1,"rerunning":null}]}`)
+
+		third := second.rerun()
+		third.claim()
+		third.succeed()
+
+		const done = `{"status":"Failed","latest_rerun":{"run":"$r","status":"Completed"}}`
+		r.addViewer()
+		third.tellAll(`vera:run.get {"id":"` + first.id + `"} => ` + done + `
+			item.get {"name":"charge"} => ` + done + `
+			run.search {"text":"charge"} => {"records":[{"latest_rerun":null},` + done + `,` + done + `]}`)
+	})
+}
+
+func TestARerunWithOtherDataDoesNotStandForItsSibling(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.claim()
+		r.failForGood()
+
+		rerun := func(to string) *byHand {
+			return r.startBy("run.retry", fmt.Sprintf(`{"id":%q,"repeat":true,"data":{"to":%q}}`, r.id, to))
+		}
+		ann := rerun("ann")
+		ann.failForGood()
+		rerun("bob").succeed()
+		ann.tell(`run.get {"id":"$r"} => {"latest_rerun":null}`)
+
+		rerun("ann").succeed()
+		ann.tell(`run.get {"id":"$r"} => {"latest_rerun":{"status":"Completed"}}`)
+	})
+}
+
+func TestARunShowsWhoHasResolvedIt(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		earlier := r.failsAt(2, "kw['a']", "'a'")
+		resolved := r.failsAt(2, "kw['a']", "'a'")
+		later := r.failsAt(2, "kw['a']", "'a'")
+
+		r.tellf(`run.resolve {"id":%q}`, resolved)
+		r.tellf(`run.get {"id":%q} => {"resolved_by":"admin","resolved_date":"2000…"}`, earlier)
+		r.tellf(`run.get {"id":%q} => {"resolved_by":null}`, later)
+
+		r.tellf(`run.reopen {"id":%q}`, resolved)
+		r.tellf(`run.get {"id":%q} => {"resolved_by":null}`, earlier)
+	})
+}
+
+func TestTheRunOfAFailedChordIsNotRerunInVain(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.tell(createMailTask)
+		fail := func(group, errorType string) *byHand {
+			item := r.startBy("item.create", fmt.Sprintf(`{"name":%q,"key":"%[1]s/chord","after":"0s","function":"mail","data":{"_celery":{}}}`, group))
+			item.end(command.EndedFailed, command.Reported{Final: true, Error: eventlog.Error{Type: errorType}})
+			return r.job(eventlog.RunOfItem(item.id))
+		}
+
+		fail("lost", "ChordResultsLost").tellAll(`run.get {"id":"$r"} => {"chord":"lost"}
+			run.failures {} => {"failures":[{"chord":"lost"}]}
+			run.retry_many {"failure":"$r","dry_run":true} => {"matched":0,"note":"1 chord left out…"}`)
+
+		member := r.startBy("item.create", `{"name":"m","after":"0s","function":"mail","data":{"_celery":{"id":"m","headers":{"group":"g","group_index":0}}}}`)
+		member.failForGood()
+
+		chord := fail("g", "ChordError").rerun()
+		chord.claim()
+		chord.end(command.EndedFailed, command.Reported{Final: true, Error: eventlog.Error{Type: "ChordError"}})
+		chord.tellAll(`run.get {"id":"$r"} => {"chord":"waits"}
+			run.retry_many {"failure":"$r","dry_run":true} => {"matched":1,"note":"1 chord failed…"}
+			run.resolve {"id":"` + eventlog.RunOfItem(member.id) + `"}
+			run.retry_many {"failure":"$r","dry_run":true} => {"matched":0,"note":"1 chord left out…"}`)
+	})
+}
