@@ -2,8 +2,13 @@ package page_test
 
 import (
 	"encoding/json/jsontext"
+	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/belfryhq/belfry/node/api"
 )
 
 func TestTheOverviewShowsWorkThatIsNotBeingDone(t *testing.T) {
@@ -46,4 +51,39 @@ func TestTheOverviewShowsDroppedMessages(t *testing.T) {
 	u.click("Timeline")
 	u.click("Resolve")
 	u.sees("Nothing needs attention.")
+}
+
+func TestTheRunsOfOneMessageAreRerunApart(t *testing.T) {
+	p, c := startNode(t)
+	code := "def execute(current_user, status, **kwargs):\n    raise OSError(f'HTTP {status}')\n"
+	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("charge"), Code: &code}))(t)
+
+	var last api.Run
+	for _, status := range []int{404, 409, 500, 501, 502, 402, 402, 503, 503, 503} {
+		last = must(c.RunFunction(patient(t), api.Call{ID: "charge", Data: fmt.Appendf(nil, `{"status": %d}`, status), Wait: longest}))(t)
+	}
+	must(c.Ask(patient(t), "function", "pause", jsontext.Value(`{"id":"charge"}`)))(t)
+
+	u := visit(t, p, "/")
+	u.click("2 runs with other messages")
+	u.lists(2)
+	u.click("Timeline")
+	u.click("3 runs")
+	u.lists(3)
+
+	u.click("Timeline")
+	u.click("Rerun these… HTTP 503")
+	u.sees("Rerun 3 failed runs?")
+	u.click("Rerun")
+	u.click("Close")
+	u.sees("3 reruns queued or running")
+	u.screenshots("messages")
+
+	u.run(chromedp.Navigate("http://" + p.HTTP + "/runs/" + last.ID))
+	u.sees("Latest rerun: ○Queued")
+	u.click("Resolve…")
+	u.click("Resolve")
+	u.sees("This failure was resolved by admin")
+	u.click("Reopen")
+	u.find("control", "Resolve…")
 }

@@ -88,7 +88,7 @@ func TestThePersonOnCallFindsABacklog(t *testing.T) {
 	createCopies(t, c, 1, `{"name": "Offer", "function": "send", "run_date_time": "2020-01-01T00:00:00Z"}`)
 	createCopies(t, c, 2, `{"name": "Offer", "function": "send", "pool": "gpu", "after": "0s"}`)
 	u.run(chromedp.Navigate("http://" + p.HTTP + "/"))
-	u.sees("3 blocked in 2 queues", "in pool mail")
+	u.sees("3 blocked in 2 queues", "2 in pool gpu, 1 in mail")
 }
 
 func TestTheFirstPageNamesAScheduleThatIsBehind(t *testing.T) {

@@ -1,6 +1,9 @@
 package page_test
 
 import (
+	"encoding/json/jsontext"
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -74,12 +77,64 @@ func TestAnAddressFindsItsRun(t *testing.T) {
 	u.sees("Stopped before the end", "April invoice", "This list is incomplete", "Next page")
 }
 
-func TestWordsOfTheManualCanBeSearchedInRuns(t *testing.T) {
-	p, _ := startNode(t)
+const chargeCode = `def execute(current_user, order, card, **kwargs):
+    if card != "valid":
+        raise ValueError("declined")
+`
 
+func TestOneSearchFindsAllJobsOfAnOrder(t *testing.T) {
+	p, c := startNode(t)
 	u := visit(t, p, "/")
 	u.click("Search")
-	u.fill("A name, a key", "connection refused")
+	u.fill("A name, a key", "connection refused") // words of the manual
 	u.click("Runs with connection refused")
 	u.sees("0 found in 0 searched")
+
+	ask := func(entity, verb, body string) { must(c.Ask(patient(t), entity, verb, jsontext.Value(body)))(t) }
+	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("charge"), Code: new(chargeCode)}))(t)
+	ask("function", "create", `{"name":"belfry.aborted.shop","task":{"name":"belfry.aborted.shop"}}`)
+	ask("function", "create", `{"name":"mail","task":{"name":"shop.mail","on_abort":"belfry.aborted.shop"}}`)
+	ask("item", "create", `{"name":"Survey","function":"mail","after":"3d","data":{"order":4711}}`)
+	ask("item", "create", `{"name":"Dunning","function":"mail","after":"3d","data":{"order":4711}}`)
+	ask("item", "cancel", `{"id":"Dunning"}`)
+	ask("item", "create", `{"name":"Payment","function":"charge","after":"0s","data":{"order":4711,"card":"old"},"wait":"1m"}`)
+
+	first := must(c.Items().Get(patient(t), "Payment"))(t).Run
+	second := must(c.RetryRun(patient(t), api.Call{ID: first, Wait: longest}))(t)
+	must(c.RetryRun(patient(t), api.Call{ID: second.ID, Data: []byte(`{"order":4711,"card":"valid"}`), Wait: longest}))(t)
+
+	const rerun = "✕Failed,? ?[Rr]erun: ✓Completed"
+	showsAll := func(rows string) {
+		t.Helper()
+		u.until("the five jobs are listed, and no abort report", fmt.Sprintf(`/^%s$/.test([...document.querySelectorAll(%q)].map(row => row.textContent).join("|"))`,
+			`[^|]*✓Completed\|[^|]*`+rerun+`\|[^|]*`+rerun+`\|[^|]*⊘Canceled\|[^|]*○Queued`, rows))
+	}
+
+	u.fill("Name or any text", "4711")
+	showsAll("tbody td:nth-child(2)")
+	u.screenshot("runs")
+	u.click("Show built-in tasks")
+	u.sees("6 found", "Abort report of")
+
+	u.click("Scheduled items")
+	u.sees("3 items", "Rerun: ✓Completed")
+	u.click("Payment")
+	u.sees("Latest rerun: ✓Completed")
+
+	u.press("Ctrl k")
+	u.write("4711")
+	showsAll("#found small:has(.st)")
+	u.screenshot("find")
+
+	createCopies(t, c, 20, `{"name":"Offer","function":"mail","after":"3d","data":{"order":4711}}`)
+	u.fill("A name, a key", "Offer")
+	u.sees("Not all are shown", "All runs with Offer in their name")
+	u.fill("A name, a key", "4711")
+	u.click("All runs with the argument 4711")
+	u.sees("25 found")
+
+	out, _, _ := p.Belfry("run", "search", "4711", "--argument")
+	if lines := strings.Count(out, "\n"); lines != 26 || !strings.Contains(out, "RERUN") || !strings.Contains(out, "Dunning") {
+		t.Errorf("belfry run search prints\n%s\nwant a header with RERUN, and the same 25 jobs", out)
+	}
 }

@@ -109,7 +109,7 @@ func TestRerunsAskAboutWorkThatMayBeDone(t *testing.T) {
 	u.sees("1 rerun started")
 
 	u.run(chromedp.Navigate("http://" + n.HTTP + "/runs/" + failed))
-	u.sees("Reruns of this run: ✓Completed")
+	u.sees("Latest rerun: ✓Completed")
 	u.click("Rerun…")
 	u.click("Rerun")
 	u.sees("admin has already rerun it")

@@ -117,7 +117,7 @@ func TestFindOutWhyARunFailedAndRunItAgain(t *testing.T) {
 	u.press("Ctrl s")
 	u.sees("hello Ada", "Completed", `"greeted": "Ada"`, `"order": 12345678901234567890`)
 	u.click("an earlier run")
-	u.sees("this name is taken", "Reruns of this run")
+	u.sees("this name is taken", "Latest rerun: ✓Completed")
 	u.screenshot("repeated run")
 	u.click("Timeline")
 	u.sees("1 failed", "2 runs began", "Nothing needs attention.")
@@ -173,17 +173,25 @@ func TestCancelManyItems(t *testing.T) {
 	})
 }
 
-// A click on a mark of the timeline opens its runs.
+// A click on a mark of the timeline opens its runs, and none that is still in progress.
 func TestOpenSeveralRunsOfTheTimeline(t *testing.T) {
 	p, c := startNode(t)
 	createGreets(t, c)
 	for n := range 5 { // they may fall into two marks
 		must(c.Items().Create(patient(t), api.ItemInput{Name: new(fmt.Sprint("Greeting ", n)), Function: &api.RefInput{IDOrName: "greets"}, RunDateTime: new("2020-01-01T00:00:00Z"), Wait: longest}))(t)
 	}
+	must(c.Functions().Update(patient(t), api.FunctionInput{ID: "greets", Timeout: new("2h")}))(t)
+	must(c.RunFunction(patient(t), api.Call{ID: "greets", Data: []byte(`{"takes": 3600}`)}))(t)
+
 	u := visit(t, p, "/")
-	u.sees("0 failed", "5 runs began")
+	u.sees("0 failed", "6 runs began")
+	u.evaluate(`addEventListener("click", event => { window.mark = event.target.closest("a").ariaLabel }, true)`, nil)
+	u.until("a mark has several runs", `[...document.querySelectorAll(".tl svg a[aria-label]")].some(mark => mark.ariaLabel.endsWith(" runs"))`)
 	u.clickOn("mark", " runs")
-	u.sees("Greeting")
+
+	var marked int
+	u.evaluate(`Number(/(\d+) runs$/.exec(window.mark)[1])`, &marked)
+	u.lists(marked)
 	u.find("field", "from")
 }
 

@@ -4,9 +4,10 @@ import { useState } from "preact/hooks"
 import type { Item, Meta, Page, Run } from "./api"
 import { useArgumentHits } from "./find-arguments"
 import { useCanvasHit } from "./canvas-hit"
+import { JobStatusInline } from "./job-status"
 import { useAnswer } from "./live"
 import { isInManual, useManualHits } from "./manual"
-import { addressOf, Dialog, StatusMark, statusOf, When } from "./parts"
+import { addressOf, Dialog, When } from "./parts"
 import { go } from "./route"
 import { may, seesContents } from "./session"
 import { envelopeOf } from "./task-message"
@@ -25,15 +26,20 @@ const itemsRead = 50 // many of their names are task ids, which may contain any 
 
 type Result = [kind: ComponentChildren, name: string, address: string]
 
-const resultOf = (job: Item | Run, name = titleOf(job)): Result =>
-  [<><When at={"scheduled_for" in job ? job.scheduled_for : job.run_date_time} away={false} seconds={false} /> <StatusMark status={statusOf(job)} /></>, name, addressOf("run" in job && job.run || job.id)]
+const resultOf = (job: Item | Run, name = titleOf(job), address = addressOf("run" in job && job.run || job.id)): Result =>
+  [<><When at={"scheduled_for" in job ? job.scheduled_for : job.run_date_time} away={false} seconds={false} /> <JobStatusInline of={job} /></>, name, address]
 
-/** The records that have the text as an argument, and the lists that may have more. */
-function argumentResults(text: string, { hits, moreRuns, moreItems }: ReturnType<typeof useArgumentHits>): Result[] {
-  const lists = [moreRuns && "runs", moreItems && "items"].filter(Boolean)
+/** Follows results that are only a part of their list. */
+const restOf = (isCut: unknown, name: string, address: string): Result[] => isCut ? [["Not all are shown", name, address]] : []
+
+/** An item and its run differ only in the prefix of their ids. */
+const suffixOf = (job: Item | Run) => job.id.slice(job.id.indexOf("_"))
+
+/** The jobs that have the text as an argument, except those that are listed above them. */
+function argumentResults(text: string, { hits, isCut }: ReturnType<typeof useArgumentHits>, listed: (Item | Run)[]): Result[] {
   return [
-    ...hits.map(job => resultOf(job)),
-    ...lists.map((of): Result => ["Search", `All ${of} with the argument ${text}`, `/${of}?text=${encodeURIComponent(text)}&argument=true`]),
+    ...hits.filter(job => !listed.some(other => suffixOf(other) === suffixOf(job))).map(job => resultOf(job)),
+    ...restOf(isCut, `All runs with the argument ${text}`, `/runs?text=${encodeURIComponent(text)}&argument=true`),
   ]
 }
 
@@ -59,31 +65,37 @@ export function Find({ close }: { close: () => void }) {
   const hits = useManualHits(words)
   const messages = items.value?.records.filter(item => item.name.startsWith(words) && envelopeOf(item.data)) ?? [] // by their task id
   const isOther = (r: Meta) => !messages.some(({ id }) => id === r.id)
-  const withName = named.value?.records.filter(item => isOther(item) && (!hiddenName(item) || item.name.startsWith(words))).slice(0, each) ?? []
+  const allWithName = named.value?.records.filter(item => isOther(item) && (!hiddenName(item) || item.name.startsWith(words))) ?? []
+  const withName = allWithName.slice(0, each)
+  const listed = [...withName, ...withKey]
+  const byName = "?name=" + encodeURIComponent(words)
   const results: Result[] = [
     ...(addressOf(words) ? [["Open", words, addressOf(words)] as Result] : []),
     ...(canvas.name ? [["Open", canvas.name, canvas.address] as Result] : []),
     ...places.filter(([name, , needs]) => (!needs || may(needs)) && name.toLowerCase().includes(words.toLowerCase())).map(([name, to]): Result => ["Page", name, to]),
-    ...found.flatMap(([kind, answer]) => (answer.value?.records ?? []).map((r): Result => [kind, r.name, addressOf(r.id)])),
-    ...withName.map((r): Result => ["Item", titleOf(r), addressOf(r.id)]),
+    ...found.flatMap(([kind, { value }]) => [
+      ...(value?.records ?? []).map((r): Result => [kind, r.name, addressOf(r.id)]),
+      ...restOf(value?.next, `More ${kind.toLowerCase()}s`, `/${kind.toLowerCase()}s${byName}`),
+    ]),
+    ...withName.map(r => resultOf(r, titleOf(r), addressOf(r.id))),
+    ...restOf(allWithName.length > each || withName.length && named.value?.next, `All runs with ${words} in their name`, "/runs" + byName),
     ...messages.map(r => resultOf(r, `${r.name} · ${titleOf(r)}`)),
-    ...withKey.filter(isOther).map((r): Result => [r.status, `${r.key} · ${titleOf(r)}`, addressOf(r.id)]),
-    ...(items.value?.next ? [["Page", `All items with the key ${keyed!.key}`, "/items?key=" + encodeURIComponent(keyed!.key)] as Result] : []),
+    ...withKey.filter(isOther).map(r => resultOf(r, `${r.key} · ${titleOf(r)}`, addressOf(r.id))),
+    ...keyed ? restOf(items.value?.next || runs.value?.next, `All runs with the key ${keyed.key}`, "/runs?key=" + encodeURIComponent(keyed.key)) : [],
   ]
   const isSearchingRecords = [...found.map(([, answer]) => answer), named, ...keyed ? [items, runs] : []].some(answer => !answer.value && !answer.error)
 
   // The manual responds first. If its hits were shown at once, Enter would open one in place of a record that is still on its way.
   const looksLikeData = /[=@\d]/.test(words)
   const isSearching = !!words && (isSearchingRecords || canvas.isSearching || looksLikeData && withArgument.isPending)
-  const searches = (words && seesContents() ? ["Runs", "Items"] : [])
-    .map((of): Result => ["Search", `${of} with ${words}`, `/${of.toLowerCase()}?text=${encodeURIComponent(words)}`])
-  if (!isSearching && looksLikeData) results.push(...argumentResults(words, withArgument), ...searches)
+  const searches: Result[] = words && seesContents() ? [["Search", `Runs with ${words}`, `/runs?text=${encodeURIComponent(words)}`]] : []
+  if (!isSearching && looksLikeData) results.push(...argumentResults(words, withArgument, listed), ...searches)
   if (!isSearching) results.push(...(hits ?? []).map(({ title, section, url }): Result => ["Manual", section ? `${title} › ${section}` : title, url]))
 
   const looking = isSearching || !hits
   const namesPage = results.some(([kind]) => kind === "Page")
   if (!looking && !looksLikeData && !namesPage) results.push(...searches)
-  if (!looking && !looksLikeData && withArgument.hits.length) results.push(...argumentResults(words, withArgument))
+  if (!looking && !looksLikeData && withArgument.hits.length) results.push(...argumentResults(words, withArgument, listed))
 
   const chosen = Math.min(at, results.length - 1)
   const open = (to?: string) => {

@@ -6,7 +6,7 @@ import { BuiltInOptions, useFunctionNames, useNames } from "./fields"
 import { now, useAnswer, useLast } from "./live"
 import { hoursIn, place, setQuery, turnTo, useHere, withQuery } from "./route"
 import { type Searching, usePage } from "./search"
-import { dayAfter, fromInput, midnight, toInput } from "./time"
+import { dayAfter, fromInput, isTime, midnight, toInput } from "./time"
 
 export interface List<R> {
   answer: Searching<R> & { reload(): void }
@@ -150,7 +150,8 @@ export function Choice({ name, label, options, children }: { name: string; label
  * midnight, and that of the end is the midnight after the day.
  */
 export function Bound({ name, label, end }: { name: string; label: string; end?: boolean }) {
-  const [date = "", clock = ""] = toInput(place.value.query.get(name) ?? "").split("T")
+  const asked = place.value.query.get(name) ?? "" // the node says if it is no time
+  const [date = "", clock = ""] = toInput(isTime(asked) ? asked : "").split("T")
   const whole = clock === "00:00", day = end && whole ? dayAfter(date, -1) : date
   const set = (day: string, time: string) => setQuery({ [name]: day && (fromInput(time ? `${day}T${time}` : `${end ? dayAfter(day) : day}T00:00`) ?? ""), cursor: "" })
   return <span class="bound">

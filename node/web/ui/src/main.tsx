@@ -11,7 +11,7 @@ import { ManualLink } from "./manual"
 import { onDemand } from "./on-demand"
 import { Action, AskedFirst, Dialog, heading, said } from "./parts"
 import type { ClusterStatus } from "./records"
-import { comeBack, place } from "./route"
+import { comeBack, decoded, place } from "./route"
 import { loadSession, loggedOut, may, session } from "./session"
 import { age, timeOfDay } from "./time"
 import { shownZone, showsUTC, toggleUTC, zone } from "./zones"
@@ -91,7 +91,7 @@ function Content({ page, id }: { page?: Entry; id: string }) {
   const anyRole = id && (page.record === RunPage || page.record === UserPage) // for approvals, and one's own tokens
   const needs = page.writes && forms.some(name => place.value.query.has(name)) ? page.writes : page.reads
   if (!anyRole && !may(needs)) return <NoAccess />
-  return id && page.record ? <page.record key={id} id={decodeURIComponent(id)} /> : <page.list />
+  return id && page.record ? <page.record key={id} id={decoded(id)} /> : <page.list />
 }
 
 /** Who is logged in. */
@@ -131,7 +131,7 @@ function ZoneChoice() {
 }
 
 function Total({ of }: { of: string }) {
-  const answer = useAnswer<{ count: number }>(of + ".count", of === "item" ? { status: "Queued" } : {}, [of])
+  const answer = useAnswer<{ count: number }>(of + ".count", of === "item" ? { status: "Queued", without_built_in: true } : {}, [of])
   return <span class="count">{answer.value?.count.toLocaleString("en")}</span>
 }
 

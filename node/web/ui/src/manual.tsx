@@ -14,6 +14,7 @@ export type ManualPage =
   | "failures#cancel-a-run"
   | "failures#rerun-a-run"
   | "failures#rerun-many-runs"
+  | "failures#resolve-a-failure"
   | "functions"
   | "functions#pause-a-function"
   | "high-availability#add-remove-or-replace-a-node"

@@ -28,6 +28,15 @@ function read(): Place {
   return { path: location.pathname, query: new URLSearchParams(location.search), kept }
 }
 
+/** A part of a path as text. One that is cut within an escape, such as "50%", stays as it is. */
+export function decoded(part: string): string {
+  try {
+    return decodeURIComponent(part)
+  } catch {
+    return part
+  }
+}
+
 export const place = signal(read())
 
 /** A state of a list that is still there when somebody comes back to it. */

@@ -109,6 +109,9 @@ export function momentIn(name: string, at: At, from: number): string {
   return `${format.format(new Date(clock + "Z")).replace(",", "")}, ${clock.slice(11, clock.endsWith(":00") ? 16 : 19)}`
 }
 
+/** Whether a text from an address is a date, with or without a time. A browser would also read "1" as one. */
+export const isTime = (text: string) => /^\d{4}-\d\d-\d\d/.test(text) && !Number.isNaN(Date.parse(text))
+
 /** A moment as the value of an input of the type datetime-local, by the clocks of a zone. */
 export function toInput(at?: At, name = shownZone()): string {
   if (!at) return ""

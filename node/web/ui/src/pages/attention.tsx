@@ -1,4 +1,5 @@
 // What needs attention: failures, each with all its runs, work that is not being done, rules that fail, and paused schedules.
+import type { ComponentChildren } from "preact"
 import { useState } from "preact/hooks"
 import { ask, askAll, type Page, type Rule, type Trigger } from "../api"
 import { useSteady } from "../list"
@@ -10,7 +11,7 @@ import { usePause } from "./history"
 import { askRunAgain } from "./runs-again"
 import { askResume } from "./schedule-actions"
 import { Undone } from "./undone"
-import type { Failure, FailuresView, ResolvedFailure } from "../records"
+import type { Failure, FailureMessage, FailuresView, ResolvedFailure } from "../records"
 
 const RunAgain = onDemand(async () => (await import("./run")).RunAgain) // its module has the whole page of a run
 
@@ -53,7 +54,7 @@ export function Attention() {
     {!gap && !failures.listed.size && !attention.length && !rules.length && !paused.value?.records.length && <Empty answer={answer.value ? paused : answer} what="">Nothing needs attention.</Empty>}
     {done.rows.length > 0 && <details class="later"><summary>{count(done.listed.size, "failure")} resolved</summary>
       {done.rows.map(of => <ResolvedLine key={of.id} of={of} over={!done.listed.has(of.id)} />)}</details>}
-    {again && <RunAgain id={again.run} name={again.name} close={() => setAgain(undefined)} />}
+    {again && <RunAgain id={again.run} name={titleOf(again)} close={() => setAgain(undefined)} />}
   </div>
 }
 
@@ -68,36 +69,60 @@ function PausedLine({ of: t }: { of: Trigger }) {
 
 const errorOf = (of: Failure) => hides(of, "error") ? <>failed; the error is <Hidden /></> : `${of.error.type}: ${of.error.message}`
 
-/** The error of a failure: its place, and each of its different messages with a link to a run. */
-function Cause({ of }: { of: Failure }) {
+/** The error of a failure: its place, and each of its different messages with its runs. */
+function Cause({ of, isOpen }: { of: Failure; isOpen?: boolean }) {
+  const others = `/runs?failure=${of.run}&except_messages=${of.messages?.map(one => one.run).join(",")}`
+
   return <div class="cause">
     <small class="bad mono why" title={of.error.message}>{of.messages ? of.error.type : errorOf(of)}</small>
     {of.messages && <ul>
-      {of.messages.map(one => <li key={one.run}><small><a class="bad mono" href={"/runs/" + one.run}>{one.message || "(no message)"}</a> {count(one.count, "run")}</small></li>)}
-      {!!of.other_runs && <li><small><a class="text" href={"/runs?failure=" + of.run}>{count(of.other_runs, "run")} with other messages</a></small></li>}
+      {of.messages.map(one => <li key={one.run}><small>
+        <a class="bad mono" href={"/runs/" + one.run}>{one.message || "(no message)"}</a>{" "}
+        {one.count > 1 ? <RunsWithMessage of={of} message={one} isOpen={isOpen} /> : count(one.count, "run")}
+      </small></li>)}
+      {!!of.other_runs && <li><small><a class="text" href={others}>{count(of.other_runs, "run")} with other messages</a></small></li>}
     </ul>}
     {of.place && <small>{of.place}</small>}
   </div>
 }
 
+/** Runs that differ only in a number may need different remedies, such as those with HTTP 503 and HTTP 402. */
+function RunsWithMessage({ of, message: { run, message, count: runs }, isOpen }: { of: Failure; message: FailureMessage; isOpen?: boolean }) {
+  const rerun = () => askRunAgain({ failure: run, same_message: true }, undefined, <FailedWith of={of}>{of.error.type}: {message}</FailedWith>)
+
+  // The button stays after a resolution, so that the rows below do not move.
+  return <>
+    {isOpen ? <a class="text" href={`/runs?failure=${run}&same_message=true`}>{count(runs, "run")}</a> : count(runs, "run")}{" "}
+    {of.chord !== "lost" && <Action needs="run.retry_many" disabled={!isOpen || !canRerun(of)} label={`Rerun these… ${message}`} act={rerun}>Rerun these…</Action>}
+  </>
+}
+
+const canRerun = (of: Failure) => of.rerunning !== of.count
+
+function FailedWith({ of, children }: { of: Failure; children: ComponentChildren }) {
+  return <><b>{(of.function ?? of.automation)?.name}</b> failed with <span class="bad mono">{children}</span></>
+}
+
 /** A failure: what, when, why, and what to do. */
 function FailedLine({ of, again }: { of: Failure; again: () => void }) {
-  const target = of.function ?? of.automation, error = errorOf(of)
+  const target = of.function ?? of.automation
   const done = async () => {
     await ask("run.resolve", { id: of.run })
     say(`${titleOf(of)} is resolved, until this error occurs again`)
   }
-  const askAgain = () => askRunAgain({ failure: of.run }, undefined, <><b>{target?.name}</b> failed with <span class="bad mono">{error}</span>{of.messages && " and similar messages"}</>)
+  const askAgain = () => askRunAgain({ failure: of.run }, undefined, <><FailedWith of={of}>{errorOf(of)}</FailedWith>{of.messages && " and similar messages"}</>)
+  const rerun = of.chord ? "Rerun its members…" : "Rerun…"
   return <div class="line failure">
     <a href={"/runs/" + of.run} data-row>{titleOf(of)}</a><small><When at={of.last} away={false} seconds={false} /></small>
-    <Cause of={of} />
+    <Cause of={of} isOpen />
     <small>
       {of.count > 1 && <><a class="text" href={"/runs?failure=" + of.run}>{count(of.count, "run")}</a> since <When at={of.first} away={false} seconds={false} /></>}
       {of.resolved_by && <> again after {of.resolved_by} resolved it</>}
       {target?.name && !titleOf(of).startsWith(target.name) && <> {target.name}</>}
+      {!!of.rerunning && <b class="busy"> {count(of.rerunning, "rerun")} queued or running</b>}
     </small>
     <span class="buttons">
-      <Action needs="run.retry" shortcut="r" label={`Rerun… ${titleOf(of)}`} act={() => of.count > 1 ? askAgain() : again()}>Rerun…</Action>
+      {of.chord !== "lost" && <Action needs="run.retry" shortcut="r" disabled={!canRerun(of)} label={`${rerun} ${titleOf(of)}`} act={() => of.count > 1 || of.chord ? askAgain() : again()}>{rerun}</Action>}
       <Action needs="run.resolve" label={`Resolve: ${titleOf(of)}`} act={done}>Resolve</Action>
     </span>
   </div>

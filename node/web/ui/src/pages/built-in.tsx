@@ -14,3 +14,6 @@ export function BuiltInFold({ what }: { what: string }) {
   const shows = showsBuiltIn()
   return <button type="button" class="link fold" aria-expanded={shows} onClick={() => setQuery({ built_in: shows ? "" : "true", cursor: "" })}>{shows ? "Hide" : "Show"} {what}</button>
 }
+
+/** A list of one function, schedule or item has nothing to fold away. Nor has that of a pool, whose counts include built-in tasks. */
+export const mayFoldBuiltIn = () => !["function", "trigger", "item", "pool"].some(name => place.value.query.get(name))

@@ -75,7 +75,7 @@ export function Cluster() {
         <dt>Replicas</dt><dd>{status.stream.replicas}</dd>
         <dt>Leader</dt><dd class="mono">{status.stream.leader}</dd>
         <dt>Last backup</dt><dd>{status.last_backup ? `${age(now.value - Date.parse(status.last_backup))} ago` : "never"}</dd>
-        <dt>Items</dt><dd>{Object.entries(status.items).filter(([, n]) => n).map(([name, n], at) => <>{at > 0 && ", "}<a href={"/items?status=" + name}>{n.toLocaleString("en")} {name}</a></>)}{!Object.values(status.items).some(Boolean) && "none"}</dd>
+        <dt>Items</dt><dd>{Object.entries(status.items).filter(([, n]) => n).map(([name, n], at) => <>{at > 0 && ", "}<a href={"/items?built_in=true&status=" + name}>{n.toLocaleString("en")} {name}</a></>)}{!Object.values(status.items).some(Boolean) && "none"}</dd>
       </dl></div>
       <div class="sheet pad"><h2>Size limits</h2><dl>{Object.entries(status.limits).map(([name, limit]) => <>
         <dt>{limitNames[name] ?? name.replaceAll("_", " ")}</dt><dd>{name.endsWith("_bytes") ? size(limit) : limit.toLocaleString("en")}</dd>

@@ -2,8 +2,9 @@
 import { Fragment } from "preact"
 import type { Page, Run } from "../api"
 import { Fact, Facts } from "../facts"
+import { JobStatus } from "../job-status"
 import { useAnswer } from "../live"
-import { count, Empty, ErrorNote, StatusMark, statusOf, useHeading, When } from "../parts"
+import { count, Empty, ErrorNote, useHeading, When } from "../parts"
 import type { Executor, ExecutorRun } from "../records"
 import { may } from "../session"
 import { useShowMore } from "../show-more"
@@ -33,7 +34,7 @@ export function ExecutorPage({ id: name }: { id: string }) {
     {reload.outcome}
     {e
       ? <><ExecutorFacts of={e} /><Running of={e} /></>
-      : <div class="sheet"><Empty answer={answer} what="">No executor with this name is connected, and none has unfinished runs.</Empty></div>}
+      : <div class="sheet"><Empty answer={answer} what="">No executor with this name sends heartbeats. If it is only paused or cut off, its code may still run.</Empty></div>}
     <Recent name={name} />
   </>
 }
@@ -63,7 +64,7 @@ function Running({ of: e }: { of: Executor }) {
     {shown.map((run, n) => <RunLine key={run.id} run={run} on={e} showsOutput={n < firstRuns && may("run.logs")} />)}
     {more}
     {!!e.more_runs && <p><a class="text" href={"/runs?status=Processing&executor=" + encodeURIComponent(e.name)}>{count(e.more_runs, "more run")}</a></p>}
-    {!shown.length && !e.more_runs && <p class="soft last">Nothing.</p>}
+    {!shown.length && !e.more_runs && <p class="soft last">{isSilent(e) ? "It has no unfinished run. But it is silent, so the code of its recent runs may still run." : "Nothing."}</p>}
     {!!e.starting && <p class="soft last">{count(e.starting, "run")} had not begun at its last heartbeat.</p>}
   </div>
 }
@@ -91,7 +92,7 @@ function Recent({ name }: { name: string }) {
       ? <table>
         <thead><tr><th>Run</th><th>Status</th><th>Started</th></tr></thead>
         <tbody>{runs.map(run => <tr key={run.id}>
-          <td><a href={"/runs/" + run.id} data-row>{titleOf(run)}</a></td><td><StatusMark status={statusOf(run)} /></td><td><When at={run.started_date} /></td>
+          <td><a href={"/runs/" + run.id} data-row>{titleOf(run)}</a></td><td><JobStatus of={run} /></td><td><When at={run.started_date} /></td>
         </tr>)}</tbody>
       </table>
       : <Empty answer={answer} what="runs" />}

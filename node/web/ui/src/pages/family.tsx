@@ -2,7 +2,7 @@
 import type { ComponentChildren } from "preact"
 import { useState } from "preact/hooks"
 import { type Answer, useAnswer, useLast, usePace } from "../live"
-import { addressOf, Empty, ErrorNote, RefLink, sentenceOf, StatusMark, useHeading } from "../parts"
+import { addressOf, Empty, ErrorNote, RefLink, sentenceOf, useHeading } from "../parts"
 import type { LineageOrigin, LineageRow, LineageView } from "../records"
 import { axisOf, AxisHead, Counts, FamilyRow, nameOf, State } from "./family-row"
 
@@ -89,14 +89,8 @@ function Verdict({ rows }: { rows: LineageRow[] }) {
   const asked = rows.find(row => row.asked)
   if (asked?.status !== "Failed") return null
 
-  const reruns = rows.filter(row => row.relation === "rerun" && row.parent === asked.id && row.status)
   const notRun = notRunWords(rows)
-  if (!reruns.length && !notRun) return null
-
-  return <p class="sheet pad note">
-    {reruns.length > 0 && <>Reruns of this run: {reruns.map((row, n) => <>{n > 0 && ", "}<a class="text" href={addressOf(row.id!)}><StatusMark status={row.status!} /></a></>)}. </>}
-    {notRun && <><b>Will not run:</b> {notRun}.</>}
-  </p>
+  return notRun ? <p class="sheet pad note"><b>Will not run:</b> {notRun}.</p> : null
 }
 
 function notRunWords(rows: LineageRow[]): string {

@@ -24,12 +24,12 @@ function Cause({ held: { reason, limit, group, until, error, behind }, rule }: {
     case "function_paused": return <>its function is paused</>
     case "one_at_a_time": return <>its key runs one at a time, and {behind ? <a href={(behind.startsWith("run_") ? "/runs/" : "/items/") + behind}>an earlier run</a> : "an earlier run"} or one of its calls has not ended</>
     case "restored": return <>Belfry is in recovery mode after a restore</>
-    case "drained": return <>the <a href="/cluster">executors</a> of its pool are drained for maintenance</>
+    case "drained": return <>the <a href="/executors">executors</a> of its pool are drained for maintenance</>
     case "preparing": return <>the executors are installing the packages of its function{error && `. The last attempt failed: ${error}`}</>
-    case "old_executor": return <>the <a href="/cluster">executors</a> of its pool run a release that is too old</>
+    case "old_executor": return <>the <a href="/executors">executors</a> of its pool run a release that is too old</>
     case "secrets_key": return <>{error ?? "a secret cannot be decrypted"}. It starts when that secret is set again, or secrets.key is back</>
-    case "no_executor": return error ?? <>no <a href="/cluster">executor</a> serves the pool of its function</>
-    default: return <>the <a href="/cluster">executors</a> are busy with other runs, or its function uses all its slots</>
+    case "no_executor": return error ?? <>no <a href="/executors">executor</a> serves the pool of its function</>
+    default: return <>the <a href="/executors">executors</a> are busy with other runs, or its function uses all its slots</>
   }
 }
 

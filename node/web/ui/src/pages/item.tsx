@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks"
 import { ask, type Item, type Run } from "../api"
 import { checkDue, useUpdate } from "../fields"
+import { LatestRerun } from "../job-status"
 import { now, useAnswer } from "../live"
 import { MissingData } from "../parameters"
 import { Action, askFirst, Change, count, Dialog, Empty, type Fields, Form, Hidden, hides, reasonField, RefLink, say, StatusMark, statusOf, useHeading, When } from "../parts"
@@ -18,6 +19,7 @@ import { DataAndResult, Failed } from "./outcome"
 import { ProgressBar, useProgress } from "./progress"
 import { cancelWords, RunAgain } from "./run"
 import { RunFiles } from "./run-files"
+import { RerunAction, Resolution, sayCanceled, UnconfirmedStop } from "./run-remedies"
 import { Took } from "./took"
 import { lengthInWords } from "./rule-words"
 import { retryWords } from "./retry-words"
@@ -26,10 +28,10 @@ import { Waiting } from "./waiting"
 import { traceID } from "./trace"
 
 export function ItemPage({ id }: { id: string }) {
-  const answer = useAnswer<Item>("item.get", { id }, [id])
+  const answer = useAnswer<Item>("item.get", { id }, [id, "run"]) // a rerun does not change the item
   const [open, setOpen] = useState<"" | "again" | "move">("")
   const item = answer.value
-  const run = useAnswer<Run>("run.get", item?.run ? { id: item.run } : undefined, [id, "run"]).value
+  const run = useAnswer<Run>("run.get", item?.run ? { id: item.run } : undefined, [id, "run", "function", "automation"]).value
   const pending = item?.status === "Queued" && !item.waiting && !run?.steps
   const changes = place.value.query.has("edit"), copies = place.value.query.has("copy")
   useHeading(changes || copies ? undefined : item && titleOf(item))
@@ -47,9 +49,12 @@ export function ItemPage({ id }: { id: string }) {
         <Change entity="item" runsAs={item.running_user} />
       </>}
       {(item.status === "Queued" || item.status === "Processing") && <Action needs="item.cancel" shortcut="c" act={() => askCancel(item)}>Cancel…</Action>}
-      {item.run && item.finished_date && <Action needs="run.retry" shortcut="r" act={() => setOpen("again")}>Rerun…</Action>}
+      {run && item.finished_date && <RerunAction run={run} open={() => setOpen("again")} />}
       {!isEncoded(item.data) && <Action needs="item.create" act={() => setQuery({ copy: "1" })}>Copy…</Action>}
     </div>
+    {run?.stopped === "unconfirmed" && <UnconfirmedStop executor={run.executor!} />}
+    <LatestRerun of={item} />
+    {run && <Resolution run={run} />}
     {pending && <OthersWork user={item.running_user} />}
     {item.held ? <WhyHeld of={item} /> : item.rule && pending && <RulePaused by={item.rule} />}
     {item.status === "Queued" && !item.waiting && <MissingData of={item} />}
@@ -100,8 +105,7 @@ function askRun(item: Item): void {
 function askCancel(item: Item): void {
   const started = item.status === "Processing" || item.waiting // then its run is what can be canceled
   const cancel = async ({ reason }: Fields) => {
-    await (started ? ask("run.cancel", { id: item.run, reason }) : ask("item.cancel", { id: item.id, reason }))
-    say("It is canceled")
+    sayCanceled(await (started ? ask<Run>("run.cancel", { id: item.run, reason }) : ask<object>("item.cancel", { id: item.id, reason })))
   }
   askFirst({
     manual: "scheduled-items#move-start-or-cancel-an-item",

@@ -7,13 +7,13 @@ import { count, Dialog, ErrorNote, Field, type Fields, Form, reasonField, say } 
 import { fromInput, lengthOf, moment } from "../time"
 import { shownZone } from "../zones"
 
-interface ManyProps { filters: Record<string, string>; chosen: Item[]; close: () => void; done: () => void }
+interface ManyProps { filters: object; chosen: Item[]; close: () => void; done: () => void }
 interface Done { matched: number; canceled?: number; updated?: number }
 
 /** What the filters are, in words. */
-function Filters({ filters }: { filters: Record<string, string> }) {
+function Filters({ filters }: { filters: object }) {
   const functions = useNames("function"), users = useNames("user"), rules = useNames("rule")
-  const { name, key, rule = "", function: id = "", running_user: user = "", due_after: from, due_before: to } = filters
+  const { name, key, rule = "", function: id = "", running_user: user = "", due_after: from, due_before: to } = filters as Record<string, string>
   const words = [
     name && `name contains “${name}”`, key && `key “${key}”`, rule && `rule ${rules[rule] ?? rule}`, id && `function ${functions[id] ?? id}`, user && `runs as ${users[user] ?? user}`,
     from && `due from ${moment(from, now.peek())}`, to && `due before ${moment(to, now.peek())}`,

@@ -1,14 +1,16 @@
 import { useState } from "preact/hooks"
 import type { Item } from "../api"
 import { resultText } from "../file-reference"
+import { JobStatus } from "../job-status"
 import { Bound, Choice, filtersOf, Pages, RefChoice, Search, SelectBox, Selected, statusOptions, useOrder, useSelection } from "../list"
 import { now, useAnswer, useLast } from "../live"
-import { Action, count, Empty, Hidden, hides, StatusMark, statusOf, When } from "../parts"
+import { Action, count, Empty, Hidden, hides, When } from "../parts"
 import { go, hoursIn, place } from "../route"
 import { Contents, Searched, searchField, searchFilter, SearchScope, unfinishedSearch, usePage } from "../search"
 import { actsFor, may, seesContents } from "../session"
 import { midnight } from "../time"
 import { titleOf } from "../title"
+import { BuiltInFold, mayFoldBuiltIn, showsBuiltIn, useHasBuiltIn } from "./built-in"
 import { HeldBriefly, useHeld } from "./held"
 import { cancelReason } from "./history"
 import { ImportItems } from "./import"
@@ -45,8 +47,10 @@ function useFilters(): Record<string, string> {
 
 function ItemList() {
   const filters = { ...useFilters(), ...searchFilter() }
+  const hasBuiltIn = useHasBuiltIn(mayFoldBuiltIn())
+  const listed = { ...filters, ...hasBuiltIn && !showsBuiltIn() && { without_built_in: true } }
   const { query } = place.value
-  const answer = usePage<Item>("item.list", { ...filters, order: filters.text ? undefined : "due", cursor: query.get("cursor") ?? "", limit: 100, brief: true }, ["item"])
+  const answer = usePage<Item>("item.list", { ...listed, order: filters.text ? undefined : "due", cursor: query.get("cursor") ?? "", limit: 100, brief: true }, ["item"])
   const last = useLast(answer), page = answer.sofar ?? last, byText = !!filters.text // changes of all that match take no text
   useHeld(answer, byText ? [] : page?.records)
   const places = new Map(page?.records.map((item, n) => [item.id, n]))
@@ -56,7 +60,7 @@ function ItemList() {
   const [many, setMany] = useState<"" | "cancel" | "move">("")
   return <>
     <div class="head">
-      <h1>Scheduled items</h1>{chosen.length ? <Selected of={selection} /> : byText ? <Searched answer={answer} /> : <Count filters={filters} />}{!chosen.length && <SearchScope />}<span class="grow" />
+      <h1>Scheduled items</h1>{chosen.length ? <Selected of={selection} /> : byText ? <Searched answer={answer} /> : <Count filters={listed} />}{!chosen.length && <SearchScope />}<span class="grow" />
       {chosen.length > 0 && <><Action shortcut="c" act={() => setMany("cancel")}>Cancel…</Action>{chosen.every(item => actsFor(item.running_user)) && <Action needs="item.update_many" shortcut="m" act={() => setMany("move")}>Move…</Action>}<button type="button" onClick={selection.clear}>Clear</button></>}
       {open && !byText && !chosen.length && <><Action needs="item.cancel_many" act={() => setMany("cancel")}>Cancel all that match…</Action><Action needs="item.update_many" act={() => setMany("move")}>Move all that match…</Action></>}
       <Action needs="item.create_many" act={() => go("/items?import=1")}>Import…</Action>
@@ -71,6 +75,7 @@ function ItemList() {
       <RefChoice of="user" />
       <Choice name="due" label="Due" options={dueOptions} />
       {query.get("due") === "between" && <><Bound name="due_after" label="from" /><Bound name="due_before" label="to" end /></>}
+      {hasBuiltIn && <BuiltInFold what="built-in tasks" />}
     </div>
     {filters.status !== "Queued" && <HistoryBegins />}
     <TaskIDHits text={filters.text} />
@@ -80,7 +85,7 @@ function ItemList() {
           <thead><tr><th>{may("item.cancel_many") && <SelectBox of={selection} />}</th><th>Status</th><th>Name</th><th>Due</th><th class="less says">Result or error</th></tr></thead>
           <tbody>{rows.list.map(item => <tr key={item.id} aria-selected={selection.has(item)}>
             <td>{item.status === "Queued" && may("item.cancel_many") && <SelectBox of={selection} row={item} />}</td>
-            <td><StatusMark status={statusOf(item)} /></td>
+            <td><JobStatus of={item} /></td>
             <td><a href={"/items/" + item.id} data-row>{titleOf(item)}</a><Target of={item} /><Origin of={item} /><Contents of={item} /></td>
             <td><When at={item.run_date_time} />{isLate(item) && <small class="late"> late</small>}</td>
             <td class="mono less says"><Says item={item} /></td>
@@ -89,15 +94,15 @@ function ItemList() {
         : <Empty answer={{ value: page, error: answer.error }} what="items">{unfinishedSearch(answer) ?? (Object.keys(filters).length ? "No item matches." : <>There is no item yet. {may("item.create") && <a class="text" href="/items?new=1">Create the first one</a>}</>)}</Empty>}
     </div>
     {page && <Pages list={page} />}
-    {many === "cancel" && <CancelMany filters={filters} chosen={chosen} close={() => setMany("")} done={selection.clear} />}
-    {many === "move" && <MoveMany filters={filters} chosen={chosen} close={() => setMany("")} done={selection.clear} />}
+    {many === "cancel" && <CancelMany filters={listed} chosen={chosen} close={() => setMany("")} done={selection.clear} />}
+    {many === "move" && <MoveMany filters={listed} chosen={chosen} close={() => setMany("")} done={selection.clear} />}
   </>
 }
 
 const isLate = (item: Item) => item.status === "Queued" && !item.run && isLong(item.run_date_time, now.value)
 
 /** "130 items, 125 queued": the menu counts the queued ones alone. */
-function Count({ filters }: { filters: Record<string, string> }) {
+function Count({ filters }: { filters: Record<string, unknown> }) {
   const all = useAnswer<{ count: number }>("item.count", filters, ["item"]).value?.count
   const queued = useAnswer<{ count: number }>("item.count", filters.status ? undefined : { ...filters, status: "Queued" }, ["item"]).value?.count
   return <span class="soft">{all !== undefined && count(all, "item")}{all !== undefined && queued !== undefined && queued !== all && `, ${queued.toLocaleString("en")} queued`}</span>

@@ -7,7 +7,7 @@ import { Help } from "../manual"
 import { Action, Empty, ErrorNote, fieldsOf, useHeading } from "../parts"
 import type { Ledger } from "../records"
 import { place, setQuery } from "../route"
-import { dayAfter, toInput } from "../time"
+import { dayAfter, isTime, toInput } from "../time"
 import { LedgerCalendar } from "./ledger-calendar"
 import { LedgerChanges } from "./ledger-changes"
 import { exportLedger } from "./ledger-export"
@@ -56,7 +56,10 @@ export function LedgerPage({ id }: { id: string }) {
 }
 
 /** The address may contain anything. */
-const dayOr = (text = "", otherwise: string) => /^\d{4}-\d\d-\d\d/.exec(text)?.[0] ?? otherwise
+function dayOr(text = "", otherwise: string): string {
+  const day = /^\d{4}-\d\d-\d\d/.exec(text)?.[0] ?? ""
+  return isTime(day) ? day : otherwise
+}
 
 function Period({ from, to, today }: { from: string; to: string; today: string }) {
   const showMonth = (later: number) => setQuery({ from: monthStart(from, later), to: dayAfter(monthStart(from, later + 1), -1), cursor: "" })

@@ -3,6 +3,9 @@ import type { ComponentChildren } from "preact"
 import { addressOf, RefLink } from "../parts"
 import type { Queue, QueueFunction } from "../records"
 import { useShowMore } from "../show-more"
+import { useCluster } from "./cluster-status"
+import { DrainAction } from "./drain"
+import { ExecutorLink } from "./executor-parts"
 import { heldWords } from "./held"
 import { runsIn, targetOf } from "./queue-state"
 
@@ -41,11 +44,22 @@ function remedyOf(reason: string, queue: Queue, counts: QueueFunction): Componen
     case "concurrency": case "group_concurrency": case "rate": case "group_rate": return <>The runs take turns. To start more, raise the {limit}.</>
     case "one_at_a_time": return <>A blocked run names the run that it waits for. Let that one end, or cancel it.</>
     case "no_executor": return <>Start an executor for the pool {queue.pool}{counts.app && <> with the application {counts.app}</>}. If one runs, a blocked run says what it is missing.</>
-    case "drained": return <>After the maintenance, end the drain on the page <a class="text" href="/cluster">Cluster</a>.</>
+    case "drained": return <EndDrains queue={queue} />
     case "old_executor": return <>Upgrade the {executors} of this pool.</>
     case "preparing": return <>The work starts when they are ready. A blocked run shows the error if that fails.</>
     case "secrets_key": return <>Set the <a class="text" href="/secrets">secret</a> again, or restore secrets.key.</>
     case "restored": return <>Check the overdue work, then leave recovery mode as the notice above says.</>
     default: return <>Open a blocked run for the details.</>
   }
+}
+
+function EndDrains({ queue }: { queue: Queue }) {
+  const cluster = useCluster().value
+  if (!cluster) return null
+  if (cluster.drained) return <>The whole cluster is drained. <DrainAction drained /></>
+
+  const drained = queue.executors?.filter(executor => executor.drained) ?? []
+  if (!drained.length) return <>After the maintenance, end the drain of its <a class="text" href="/executors">executors</a>.</>
+
+  return <>{drained.map(({ name }) => <div key={name}><ExecutorLink name={name} /> is drained. <DrainAction name={name} drained /></div>)}</>
 }

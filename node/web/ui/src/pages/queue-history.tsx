@@ -16,7 +16,7 @@ const askAgain = 5000 // ms
 /** Without a pool, it has all work. */
 export function QueueHistory({ title, pool }: { title: string; pool?: string }) {
   const chosen = place.value.query.get("minutes") ?? ""
-  const minutes = Number(chosen in periods && chosen || 60)
+  const minutes = Number(Object.hasOwn(periods, chosen) && chosen || 60)
 
   // The period moves with each request. As a part of the input, it would make each one a new question.
   const askUntilNow = (name: string, _input: object, signal: AbortSignal) =>

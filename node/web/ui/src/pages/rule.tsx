@@ -1,9 +1,10 @@
 import type { Item, Page, Rule } from "../api"
 import { happeningOf, listOf } from "../happenings"
+import { JobStatus } from "../job-status"
 import { useAnswer } from "../live"
 import { Owner } from "../owner"
 import { MissingData } from "../parameters"
-import { Action, Change, Empty, ErrorNote, Hidden, hides, json, RefLink, StatusMark, statusOf, useHeading, When } from "../parts"
+import { Action, Change, Empty, ErrorNote, Hidden, hides, json, RefLink, useHeading, When } from "../parts"
 import { place } from "../route"
 import { may } from "../session"
 import { useHeld } from "./held"
@@ -101,7 +102,7 @@ function Made({ id }: { id: string }) {
       ? <table>
         <thead><tr><th>Status</th><th>Due</th><th>Key</th><th class="num">Messages</th><th class="less says">Result or error</th></tr></thead>
         <tbody>{answer.value.records.map(item => <tr key={item.id}>
-          <td><StatusMark status={statusOf(item)} /></td>
+          <td><JobStatus of={item} /></td>
           <td><a href={"/items/" + item.id} data-row><When at={item.run_date_time} /></a></td>
           <td class="mono">{hides(item, "key") ? <Hidden /> : item.key}</td>
           <td class="num" data-label="messages">{(item.count ?? 1).toLocaleString("en")}</td>

@@ -39,7 +39,7 @@ export function StateChoice() {
   const state = query.get("state")
   if (!state && query.get("status") !== "Queued") return null
 
-  const reason = state && !(state in states) && { [state]: "Blocked: " + heldWords({ reason: state }) }
+  const reason = state && !Object.hasOwn(states, state) && { [state]: "Blocked: " + heldWords({ reason: state }) }
   return <Choice name="state" label="State in the queue" options={{ ...states, ...reason }} />
 }
 

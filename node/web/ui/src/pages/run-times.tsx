@@ -11,12 +11,13 @@ const times = {
   due: { title: "Due", since: "due_after", until: "due_before", of: (run: Run) => run.scheduled_for },
   created: { title: "Created", since: "since", until: "until", of: (run: Run) => run.created_date },
   ended: { title: "Ended", since: "ended_since", until: "ended_until", of: (run: Run) => run.modified_date }, // when its end was stored
+  marked: { title: "On the timeline", since: "since", until: "until", of: (run: Run) => run.status === "Failed" ? run.modified_date : run.created_date },
 }
 
 function chosen(): keyof typeof times {
   const { query } = place.value
   const by = query.get("by")
-  if (by === "due" || by === "created" || by === "ended") return by
+  if (by === "due" || by === "created" || by === "ended" || by === "marked") return by
 
   // Failures and statistics count a run when it ends.
   return query.get("status") === "Failed" || query.has("failure") || query.has("in_stats") ? "ended" : "due"
@@ -24,10 +25,10 @@ function chosen(): keyof typeof times {
 
 export const otherTime = (): OtherTime | undefined => place.value.query.has("range") ? times[chosen()] : undefined
 
-export function timeFilter(): Record<string, string> {
+export function timeFilter(): Record<string, string | boolean> {
   const { since, until } = pastFilter()
   const time = times[chosen()]
-  return { ...since && { [time.since]: since }, ...until && { [time.until]: until } }
+  return { ...since && { [time.since]: since }, ...until && { [time.until]: until }, ...since && time === times.marked && { in_timeline: true } }
 }
 
 export function TimeChoice() {

@@ -3,6 +3,7 @@ import { useState } from "preact/hooks"
 import { ApiError, ask, failure, Question, type Run } from "../api"
 import { DataField } from "../data-form"
 import { copy } from "../copy"
+import { LatestRerun } from "../job-status"
 import { isLive, now, refresh, useAnswer, useReloading } from "../live"
 import { Action, askFirst, Dialog, Empty, Field, type Fields, Form, Hidden, json, readData, reasonField, say, sentenceOf, StatusMark, statusOf, tryRead, useHeading } from "../parts"
 import { go } from "../route"
@@ -22,6 +23,7 @@ import { DraftCode } from "./run-draft"
 import { RunFacts } from "./run-facts"
 import { RunFiles } from "./run-files"
 import { HandledFailure } from "./run-handler"
+import { RerunAction, Resolution, ResolveAction, sayCanceled, UnconfirmedStop } from "./run-remedies"
 import { sent } from "./signal"
 import { Steps, stepsOf } from "./steps"
 import { Waiting } from "./waiting"
@@ -32,7 +34,7 @@ const askAgain = 5000 // ms, for an approver whose role has no live changes
 const lastRerun = signal<Run>()
 
 export function RunPage({ id }: { id: string }) {
-  const answer = useAnswer<Run>("run.get", { id }, [id, "run", "item"])
+  const answer = useAnswer<Run>("run.get", { id }, [id, "run", "item", "function", "automation"]) // a resolution changes the function
   const [again, setAgain] = useState(false)
   const run = answer.value
   useHeading(run && headingOf(run))
@@ -48,10 +50,14 @@ export function RunPage({ id }: { id: string }) {
     <div class="head">
       <StatusMark status={statusOf(run)} /><h1>{titleOf(run)}</h1>{run.about && !replacesName(run) && <span class="soft words">{run.about}</span>}<span class="grow" />
       {(open || run.outcome?.status === "Processing") && <Action needs="run.cancel" shortcut="c" act={() => askCancel(run)}>Cancel…</Action>}
-      {!open && !run.draft && <Action needs="run.retry" shortcut="r" act={() => setAgain(true)}>Rerun…</Action>}
+      {!open && !run.draft && <RerunAction run={run} open={() => setAgain(true)} />}
+      <ResolveAction run={run} />
       <Action act={async () => { await copy(location.href); say("The link is copied") }}>Copy link</Action>
     </div>
     {lastRerun.value?.id === run.id && <Warnings note={lastRerun.value.note} />}
+    {run.stopped === "unconfirmed" && <UnconfirmedStop executor={run.executor!} />}
+    <LatestRerun of={run} />
+    <Resolution run={run} />
     <WhyHeld of={run} />
     <ProgressBar of={run} class="sheet pad" />
     <Waiting run={run} />
@@ -94,8 +100,9 @@ export const cancelWords = (run: { waiting?: object }) => run.waiting ? "It ends
 
 function askCancel(run: Run): void {
   const cancel = async ({ reason }: Fields) => {
-    await ask("run.cancel", { id: run.id, reason })
-    say(run.successor ? "Its successors are canceled" : "It is canceled")
+    const ended = await ask<Run>("run.cancel", { id: run.id, reason })
+    if (run.successor) say("Its successors are canceled")
+    else sayCanceled(ended)
   }
 
   const says = run.successor ? "The run has handed its work on. Its unfinished successors are stopped, and are not retried." : cancelWords(run)

@@ -42,8 +42,8 @@ function sayNone(found: RetriedMany, status: string): void {
   if (found.doubtful) throw new ApiError("conflict", "No rerun has started, since the work may have been done meanwhile. Open this dialog again to see why.")
   if (!found.repeated && found.called) throw new ApiError("invalid", "Called runs are rerun through their caller. Rerun the caller, or rerun one call from its own page.")
   if (!found.repeated && found.settled) throw new ApiError("invalid", "No failed run needs attention. " + rerunAnyway)
-  if (!found.repeated) throw new ApiError("invalid", `There is no ${status} run to rerun${found.deleted ? ": the function or the user was deleted" : found.steps_gone ? ": retention has pruned the first steps, so they cannot be kept" : ""}.`)
-  askFirst({ manual: "failures#rerun-many-runs", title: "Nothing is left to rerun", says: <LeftOut of={found} />, ...offerToShow(found.repeated_batch) })
+  if (!found.repeated && !found.note) throw new ApiError("invalid", `There is no ${status} run to rerun${found.deleted ? ": the function or the user was deleted" : found.steps_gone ? ": retention has pruned the first steps, so they cannot be kept" : ""}.`)
+  askFirst({ manual: "failures#rerun-many-runs", title: "Nothing is left to rerun", says: <><LeftOut of={found} /><Warnings note={found.note} /></>, ...offerToShow(found.repeated_batch) })
 }
 
 /**

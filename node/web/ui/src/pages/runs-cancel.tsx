@@ -30,7 +30,7 @@ export async function askCancelRuns(which: Which, done?: () => void): Promise<vo
     title: `Cancel ${count(matched, "unfinished run")}?`, yes: `Cancel ${count(matched, "run")}`, no: "Keep them", danger: true, act, fields: reasonField,
     says: <>
       <p>{source}</p>
-      <p>Running code is stopped, and the runs that they have called end too. Schedules continue, {request.runs_only ? "and items that have not begun stay queued" : "but the listed items that have not begun are canceled too. These move to Scheduled items, and cannot be rerun"}.</p>
+      <p>Running code is stopped, and the runs that they have called end too. Schedules continue, {request.runs_only ? "and items that have not begun stay queued" : "but the listed items that have not begun are canceled too. These cannot be rerun"}.</p>
     </>,
   })
 }

@@ -1,15 +1,16 @@
 import type { ComponentChildren } from "preact"
 import { useState } from "preact/hooks"
-import { Action, addressOf, count, Hidden, hides, StatusMark, statusOf, When, Empty } from "../parts"
+import { Action, addressOf, count, Hidden, hides, When, Empty } from "../parts"
 import { filtersOf, NewRows, Pages, RefChoice, Search, SelectBox, Selected, type Selection, useList, useSelection } from "../list"
 import type { ApiError, Meta, Run } from "../api"
 import { resultText } from "../file-reference"
+import { JobStatus } from "../job-status"
 import { useAnswer, usePace } from "../live"
 import { place, setQuery } from "../route"
 import { Contents, Searched, searchField, searchFilter, SearchScope, unfinishedSearch } from "../search"
 import { may, seesContents } from "../session"
 import { titleOf } from "../title"
-import { BuiltInFold, showsBuiltIn, useHasBuiltIn } from "./built-in"
+import { BuiltInFold, mayFoldBuiltIn, showsBuiltIn, useHasBuiltIn } from "./built-in"
 import { useCalled } from "./called"
 import { HeldBriefly, useHeld } from "./held"
 import { cancelReason } from "./history"
@@ -26,23 +27,27 @@ import { WaitingFor } from "./waiting"
 export function Runs() {
   const filters: { text?: string; status?: string; [filter: string]: unknown } = {
     ...searchFilter(), ...filtersOf("key", "rule", "status", "function", "running_user", "trigger", "item", "failure", "batch", "called_by"), ...queueFilter(), ...timeFilter(), ...flag("untriggered"), ...flag("in_stats"),
+    ...(place.value.query.get("failure") && { ...flag("same_message"), ...filtersOf("except_messages") }),
     ...(place.value.query.get("status") === "Waiting" && { status: "Queued", waiting: true }),
   }
   const folded = !Object.keys(filters).length // a filter may select a called run without its caller
-  const list = useList<Run>("run.list", { ...(folded ? { top_level: true, without_built_in: !showsBuiltIn() || undefined } : filters), brief: true }, ["run", "item", "trigger"])
-  const hasBuiltIn = useHasBuiltIn(folded)
+  const searches = !!(filters.text || filters.name || filters.key)
+  const foldsBuiltIn = folded || searches && mayFoldBuiltIn()
+  const listed = { ...filters, ...searches && { unstarted: true }, ...foldsBuiltIn && !showsBuiltIn() && { without_built_in: true } }
+  const list = useList<Run>("run.list", { ...listed, ...folded && { top_level: true }, brief: true }, ["run", "item", "trigger"])
+  const hasBuiltIn = useHasBuiltIn(foldsBuiltIn)
   const byText = !!filters.text // changes of all that match take no text
   useHeld(list.answer, byText ? [] : list.value)
   useStateChanges(list.answer, !byText)
   const status = filters.status ?? (filters.state ? "Queued" : "Failed") // of the runs that can be run again here
-  const selection = useSelection(list.value ?? [], run => isOpen(run) || run.status === status, true), { chosen } = selection
+  const selection = useSelection(list.value ?? [], run => isOpen(run) || run.status === status && hasBegun(run), true), { chosen } = selection
   const toCancel = chosen.filter(isOpen).map(run => run.id)
   const toRerun = chosen.filter(run => !isOpen(run)).map(run => run.id)
   return <>
     <div class="head">
-      <h1>Runs</h1>{chosen.length ? <Selected of={selection} /> : byText ? <Searched answer={list.answer} /> : <Count filters={filters} />}{!chosen.length && <SearchScope />}<span class="grow" />
+      <h1>Runs</h1>{chosen.length ? <Selected of={selection} /> : byText ? <Searched answer={list.answer} /> : <Count filters={listed} />}{!chosen.length && <SearchScope />}<span class="grow" />
       {toCancel.length > 0 && <Action key="cancel" needs="run.cancel_many" danger act={() => askCancelRuns({ ids: toCancel }, selection.clear)}>Cancel…</Action>}
-      {!chosen.length && !byText && list.value?.some(isOpen) && <Action key="cancel all" needs="run.cancel_many" danger act={() => askCancelRuns(filters)}>Cancel all unfinished…</Action>}
+      {!chosen.length && !byText && list.value?.some(isOpen) && <Action key="cancel all" needs="run.cancel_many" danger act={() => askCancelRuns(folded ? filters : listed)}>Cancel all unfinished…</Action>}
       {chosen.length > 0
         ? <>{toRerun.length > 0 && <Action needs="run.retry_many" shortcut="r" act={() => askRunAgain({ status, ids: toRerun }, selection.clear)}>Rerun…</Action>}<button type="button" onClick={selection.clear}>Clear</button></>
         : ended.includes(status) && !byText && !!list.value?.length && <Action needs="run.retry_many" act={() => askRunAgain(allOf(filters))}>Rerun all {status.toLowerCase()}…</Action>}
@@ -59,12 +64,12 @@ export function Runs() {
       <RefChoice of="user" />
       <TimeChoice />
       {hasBuiltIn && <BuiltInFold what="built-in tasks" />}
-      <Source of="trigger" /><Source of="item" /><Source of="run" name="called_by" /><Only name="untriggered">Scheduled items, manual runs</Only><Only name="in_stats">Without canceled runs, reruns and test runs</Only><Only name="failure">With the same error</Only><Only name="batch">Reruns of one batch</Only>
+      <Source of="trigger" /><Source of="item" /><Source of="run" name="called_by" /><Only name="untriggered">Scheduled items, manual runs</Only><Only name="in_stats">Without canceled runs, reruns and test runs</Only><Only name="failure">With the same error</Only>{!!filters.failure && <><Only name="same_message">With the same message</Only><Only name="except_messages">With other messages</Only></>}<Only name="batch">Reruns of one batch</Only>
     </div>
     <HistoryBegins />
     <TaskIDHits text={filters.text} />
     <NewRows list={list} noun="run" />
-    <RunTable list={list} time={otherTime()} selection={may("run.retry_many") ? selection : undefined} none={unfinishedSearch(list.answer) ?? (filters.text || filters.name || filters.key ? "No run matches." : undefined)} />
+    <RunTable list={list} time={otherTime()} selection={may("run.retry_many") ? selection : undefined} none={unfinishedSearch(list.answer) ?? (searches ? "No run matches." : undefined)} />
     <Pages list={list} />
   </>
 }
@@ -89,6 +94,8 @@ function Count({ filters }: { filters: object }) {
 
 const ended = ["Completed", "Failed", "Canceled"]
 const isOpen = (run: Run) => !ended.includes(run.status)
+/** An item without a run stands in the list under its own id, and cannot be rerun. */
+const hasBegun = (run: Run) => run.id !== run.source.id
 
 /** A filter of the address that has no field. A click takes it away. */
 function Only({ name, children }: { name: string; children: ComponentChildren }) {
@@ -120,7 +127,7 @@ function Row({ run, of, selection, nested, time }: { run: Run; time?: OtherTime;
   return <>
     <tr class={nested ? "called" : ""} aria-selected={selection?.has(run)}>
       {selection && <td>{selection.rows.includes(run) && <SelectBox of={selection} row={run} />}</td>}
-      <td><StatusMark status={statusOf(run)} /></td>
+      <td><JobStatus of={run} /></td>
       {!of &&
         <td>
           <a href={addressOf(run.id)} data-row>{titleOf(run)}</a><Target of={run} />{run.try && <small> {run.draft ? "draft" : "tried"}</small>}<Origin of={run} />

@@ -56,11 +56,11 @@ function ScheduleList() {
   const answer = useAnswer<Page<Trigger>>("trigger.list", filtersOf("function"), ["trigger", "run"], askAll)
   const { query } = place.value
   const filter = query.get("name") ?? ""
-  const by = (query.get("sort") ?? "next") as keyof typeof orders
+  const by = (Object.keys(orders).find(name => name === query.get("sort")) ?? "next") as keyof typeof orders
   const [rows, setRows] = useHere("rows", rowsAtOnce)
   const words = filter.toLowerCase().split(/\s+/)
   const all = answer.value?.records ?? [], failing = useFailing(all)
-  const shown = useOrder(all.filter(t => matches(t, failing(t), words)), orders[by] ?? orders.next, by + filter)
+  const shown = useOrder(all.filter(t => matches(t, failing(t), words)), orders[by], by + filter)
   const selection = useSelection(shown.list), { chosen } = selection
   const paused = chosen.filter(resumable), active = chosen.some(t => t.active)
   const chunks = Array.from({ length: Math.ceil(Math.min(rows, shown.list.length) / rowsAtOnce) }, (_, n) => shown.list.slice(n * rowsAtOnce, (n + 1) * rowsAtOnce))

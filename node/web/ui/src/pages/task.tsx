@@ -1,8 +1,9 @@
 // The tasks of an application: where they are defined, and their messages.
 import type { Func, Item, Page, Run } from "../api"
 import { useCanvasHit } from "../canvas-hit"
+import { JobStatusInline } from "../job-status"
 import { useAnswer } from "../live"
-import { json, StatusMark, statusOf, When } from "../parts"
+import { json, When } from "../parts"
 import type { Task } from "../records"
 import { seesContents } from "../session"
 import { argumentsByName, describedArguments, envelopeOf, isEncoded } from "../task-message"
@@ -51,9 +52,9 @@ export function TaskIDHits({ text = "" }: { text?: string }) {
   return <div class="sheet pad before">
     <h2>With this {run || canvas.name ? "id" : "task id"}</h2>
     {canvas.name && <p><a href={canvas.address}>{canvas.name}</a></p>}
-    {run && <p class="buttons"><StatusMark status={statusOf(run)} /><a class="text" href={"/runs/" + run.id}>{titleOf(run)}</a></p>}
+    {run && <p class="buttons"><span><JobStatusInline of={run} /></span><a class="text" href={"/runs/" + run.id}>{titleOf(run)}</a></p>}
     {items?.map(item => <p class="buttons" key={item.id}>
-      <StatusMark status={statusOf(item)} /><span>{titleOf(item)}</span><When at={item.run_date_time} />
+      <span><JobStatusInline of={item} /></span><span>{titleOf(item)}</span><When at={item.run_date_time} />
       <a class="text" href={item.run ? "/runs/" + item.run : "/items/" + item.id}>Open the {item.run ? "run" : "item"}</a>
     </p>)}
     {page?.next && <p><AllOfTask id={id} /></p>}

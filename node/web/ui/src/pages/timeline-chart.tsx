@@ -73,7 +73,7 @@ export function Chart({ timeline: t }: { timeline: TimelineView }) {
           {lateSince && <Late count={row.late!} since={lateSince} from={Math.min(x(lateSince), present - markWidth)} to={present} list={runs + "&status=Queued&state=late"} />}
           {joined(row.past, pastSlot).map(p => <Tick key={p.from} x={Math.min(inSlot(p.from), present - markWidth)} kind={p.count > (p.failed ?? 0) + (p.canceled ?? 0) ? "ok" : "mute"} failed={(p.failed ?? 0) / p.count}
             title={`${moment(p.from, now.peek())}: ${count(p.count, "run")}${p.failed ? `, ${p.failed} failed` : ""}`}
-            to={p.run && (p.failed ?? 0) < 2 ? "/runs/" + p.run : `${runs}&range=between&since=${p.from}&until=${slotEnd(p.from)}${p.failed ? "&status=Failed" : "&by=created"}`} many={p.count > 1} />)}
+            to={p.run && (p.failed ?? 0) < 2 ? "/runs/" + p.run : `${runs}&range=between&since=${p.from}&until=${slotEnd(p.from)}${p.failed ? "&status=Failed" : "&by=marked"}`} many={p.count > 1} />)}
           {row.running.map(r => <a key={r.run} href={"/runs/" + r.run}><title>{`${r.title ? r.title + ": " : ""}running for ${age(now.peek() - +new Date(r.started_date))}`}</title>
             <rect class="live" x={x(r.started_date)} y="13" width={Math.max(markWidth, present - x(r.started_date))} height="12" rx="2" fill="var(--busy)" /></a>)}
           {joined(upcomingOf(row), at => Math.max(slotOf(at), firstDue)).filter(f => x(f.from) < width - markWidth).map(f => <Tick key={f.from} x={Math.max(inSlot(f.from), present + 2)} kind="" title={`${moment(f.from, now.peek())}: ${count(f.count, "upcoming run")}`} many={f.count > 1} />)}

@@ -1,7 +1,7 @@
 // The four figures with which the Timeline opens. Each has two lines of details, so that nothing below them moves.
 import type { ComponentChildren } from "preact"
 import { count } from "../parts"
-import type { Queues, TimelineView } from "../records"
+import type { Queue, Queues, TimelineView } from "../records"
 import { age } from "../time"
 import { isBehind, isLong, oldestOf, queueName, queuePage, runsIn, useQueues } from "./queue-state"
 import { cutAt } from "./retention"
@@ -43,30 +43,43 @@ function Failed({ timeline: t, range }: { timeline: TimelineView; range: string 
 function Late({ queues: { now, total, queues, incomplete }, behind }: { queues: Queues; behind: number }) {
   const late = total.due + total.blocked
   const oldest = oldestOf(total)
-  const worst = queues.find(queue => oldestOf(queue) === oldest)
   if (incomplete) return <Figure name="late" value={late} to="/queues" first="or more: still counting" />
 
   const blocked = total.blocked > 0 && <a class="text" href={runsIn("blocked")}>{number(total.blocked)} blocked</a>
-  if (!worst || !isLong(oldest, now)) {
+  if (!late || !isLong(oldest, now)) {
     const calm = late ? "due for seconds only" : "the queues keep up"
     const schedules = behind > 0 && <a class="text late" href="#chart">{count(behind, "schedule")} behind</a>
     return <Figure name="late" value={late} to="/queues" first={schedules || calm} second={blocked} />
   }
 
-  // The second line names the pool of the oldest run, which need not have the blocked ones.
+  const lateQueues = queues.filter(lateIn).sort((a, b) => lateIn(b) - lateIn(a))
   const blocking = queues.filter(queue => queue.blocked > 0)
-  const where = blocking.length > 1 ? ` in ${blocking.length} queues` : blocking.map(queue => queue === worst ? "" : " in " + queueName(queue, queues))
+  const where = blocking.length > 1 ? ` in ${blocking.length} queues` : blocking.map(queue => lateQueues.length > 1 ? " in " + queueName(queue, queues) : "")
 
   return <Figure name="late" value={late} to="/queues" tone="late"
     first={<>oldest {age(+new Date(now) - +new Date(oldest!))}{blocked && <span class="less">; {blocked}{where}</span>}</>}
-    second={<>in {worst.pool && "pool "}<a class="text" href={queuePage(worst)}>{queueName(worst, queues)}</a></>} />
+    second={<LateQueues late={lateQueues} all={queues} />} />
+}
+
+const lateIn = (queue: Queue) => queue.due + queue.blocked
+
+/** "in pool mail", "91 in pool mail, 2 in gpu", or "91 in pool mail, 5 in 3 others". late has the largest first. */
+function LateQueues({ late: [largest, ...others], all }: { late: Queue[]; all: Queue[] }) {
+  if (!largest) return null
+
+  const link = (queue: Queue) => <a class="text" href={queuePage(queue)}>{queueName(queue, all)}</a>
+  const inLargest = <>in {largest.pool && "pool "}{link(largest)}</>
+  if (!others.length) return inLargest
+
+  const rest = others.reduce((sum, queue) => sum + lateIn(queue), 0)
+  return <>{number(lateIn(largest))} {inLargest}, {number(rest)} in {others.length === 1 ? link(others[0]!) : <a class="text" href="/queues">{others.length} others</a>}</>
 }
 
 /** The due times of schedules are no records, so only the chart shows all upcoming starts. */
 function Upcoming({ timeline: t, range, retrying = 0 }: { timeline: TimelineView; range: string; retrying?: number }) {
   const upcoming = t.due - (t.due_late ?? 0)
   const items = t.upcoming_items ?? 0
-  const itemList = `/items?status=Queued&due=between&due_after=${new Date(+new Date(t.now) + 1).toISOString()}&due_before=${t.until}`
+  const itemList = `/items?status=Queued&built_in=true&due=between&due_after=${new Date(+new Date(t.now) + 1).toISOString()}&due_before=${t.until}`
 
   return <Figure name="upcoming" value={upcoming} to={upcoming === items ? itemList : "#chart"} first={"in the next " + range} second={<>
     {items > 0 && <a class="text" href={itemList}>{count(items, "item")}</a>}
