@@ -138,6 +138,7 @@ func TestAListFollowsItsSheet(t *testing.T) {
 	o.run(0, "function update notify --name remind")
 
 	o.runNow("ann 01")
+	o.run(0, o.command(ann, bob, cy)+asList+" --run-again moved", "stored 0 items, 2 stored before, 1 already run") // it has run early
 	o.cancel("bob 02")
 	edited := o.command("1,anne,2099-03-01 09:00,open", bob, "3,cy,2099-03-03 09:00,Paid") + asList + " --skip Status=paid"
 	o.run(0, edited, "1 already run, 1 canceled before, 1 skipped", "--run-again", "--restore-canceled", "--cancel-missing")

@@ -1,6 +1,6 @@
 // Package rowid makes the ids of the items that stand for the rows of an imported list.
 //
-//	sci_ Z <hash of the list's name> <hash of the cells that identify the row> <version>
+//	sci_ Z <hash of the list's name> <hash of the cells that identify the row> <version> <hash of its due time>
 //
 // So the log needs no record of lists, and two imports that run at once give a row the same id. The format is stored data:
 // never change it.
@@ -20,10 +20,12 @@ import (
 const (
 	prefix        = eventlog.PrefixItem + "Z"
 	listLength    = 11
-	rowLength     = 19
+	rowLength     = 15
 	versionLength = 5
+	dueLength     = 4
 
-	rowEnd = len(prefix) + listLength + rowLength
+	rowEnd     = len(prefix) + listLength + rowLength
+	versionEnd = rowEnd + versionLength
 )
 
 // OfList returns the beginning of the ids of a list. The case and the spaces of its name do not matter.
@@ -37,17 +39,25 @@ func OfRow(list string, cells []string) string {
 }
 
 // Join returns the id of a version of a row. Each item that replaces another has the next version.
-func Join(row string, version int) string {
-	return fmt.Sprintf("%s%0*d", row, versionLength, version)
+func Join(row string, version int, due eventlog.Time) string {
+	return fmt.Sprintf("%s%0*d%s", row, versionLength, version, hashOfDue(due))
 }
+
+// HadDue reports whether the row had this due time when it got the id. The item may have been started early since.
+func HadDue(id string, due eventlog.Time) bool {
+	row, _ := Split(id)
+	return row != "" && id[versionEnd:] == hashOfDue(due)
+}
+
+func hashOfDue(due eventlog.Time) string { return hash(due.String())[:dueLength] }
 
 // Split is the inverse of Join. row is "" for any other id.
 func Split(id string) (row string, version int) {
-	if len(id) != rowEnd+versionLength || !strings.HasPrefix(id, prefix) {
+	if len(id) != versionEnd+dueLength || !strings.HasPrefix(id, prefix) {
 		return "", 0
 	}
 
-	version, err := strconv.Atoi(id[rowEnd:])
+	version, err := strconv.Atoi(id[rowEnd:versionEnd])
 	if err != nil {
 		return "", 0
 	}

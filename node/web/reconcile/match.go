@@ -119,7 +119,7 @@ func (m *matcher) findInList(ctx context.Context) error {
 			if row.Stored == nil && (hasBegun(item) || age == len(versions)-1 && !isWithdrawn(item)) {
 				row.Stored = item
 			}
-			m.taken[item] = true
+			m.taken[item] = item == row.Stored || !isWaiting(item) // imports of two versions of a sheet at once leave a second one
 		}
 	}
 	return nil
@@ -199,9 +199,9 @@ func (m *matcher) giveID(row *Row) {
 	switch versions := m.versions[row.Identity]; {
 	case row.Identity != "" && len(versions) > 0:
 		_, latest := rowid.Split(versions[len(versions)-1].ID)
-		id = rowid.Join(row.Identity, latest+1)
+		id = rowid.Join(row.Identity, latest+1, row.content.due)
 	case row.Identity != "":
-		id = rowid.Join(row.Identity, 0)
+		id = rowid.Join(row.Identity, 0, row.content.due)
 	case row.DerivedID:
 		for m.items[id] != nil {
 			id = sheet.NextID(id)

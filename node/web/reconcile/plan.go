@@ -8,6 +8,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/api/rowid"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/node/web/sheet"
 )
@@ -137,7 +138,9 @@ func (m *matcher) decide(row *Row, choices Choices) {
 		row.Stores = true
 	case hasBegun(row.Stored):
 		row.State = Ran
-		row.Changes = slices.DeleteFunc(row.Changes, func(c Change) bool { return c.IsHidden })
+		row.Changes = slices.DeleteFunc(row.Changes, func(c Change) bool {
+			return c.IsHidden || c.Field == dueField && rowid.HadDue(row.Stored.ID, row.content.due)
+		})
 		row.Stores = row.Stored.Status.Final() && m.runsAgain(row, choices.RunAgain)
 	case row.Stored.Status == api.Canceled:
 		row.State = Canceled

@@ -192,7 +192,6 @@ func (r *importer) addAgain(again string) {
 		row := &r.file.Rows[n]
 		if fields := membersOf(row.Item); fields["key"] != nil && fields["again"] == nil {
 			row.addField("again", again)
-			row.MayDiffer = true
 		}
 	}
 }

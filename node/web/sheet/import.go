@@ -102,8 +102,6 @@ type Row struct {
 	FormerID string
 	// Identity begins the ids of the row's items in its list: see rowid.OfRow. It is "" without a list, and for some refused rows.
 	Identity string
-	// MayDiffer says that an earlier import may have stored the same id with other types or settings.
-	MayDiffer bool
 	// HasWrongType says that a cell does not fit its parameter, so the row is refused.
 	HasWrongType bool
 

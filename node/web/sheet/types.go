@@ -17,7 +17,6 @@ func (r *importer) applyTypes() error {
 	for n := range r.file.Rows {
 		row := &r.file.Rows[n]
 		if r.in.TextCells || row.Item == nil || len(row.cells) == 0 && !hasArguments {
-			row.MayDiffer = row.MayDiffer || len(row.cells) > 0
 			continue
 		}
 
@@ -42,7 +41,6 @@ func (r *importer) applyTypes() error {
 		}
 
 		if isConverted {
-			row.MayDiffer = true
 			fields["data"] = encode(data)
 			row.Item = encode(fields)
 		}
