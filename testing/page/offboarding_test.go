@@ -55,7 +55,7 @@ func TestASuperuserHandsOverTheWorkOfAPerson(t *testing.T) {
 	u.choose("Who takes over", "bob")
 	u.sees("bob gets: 1 approval")
 
-	n.ask("user.create", `{"id": "eve"}`)
+	n.ask("user.create", `{"id": "eve", "restore": true}`)
 	n.ask("trigger.create", `{"name": "Other", "cron_schedule": "@yearly", "automation": "Refund"}`) // the Timeline reloads
 	u.until("the dialog outlasts its entry", `!document.querySelector(".undone") && document.querySelector("dialog[open]")`)
 	n.ask("user.delete", `{"id": "eve"}`)
