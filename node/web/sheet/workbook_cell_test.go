@@ -208,7 +208,7 @@ func TestRowsThatAreNowReadDifferentlyKeepTheirIDs(t *testing.T) {
 		{"sci_JICLOQKVO8QFE7NRRJ7M9SDH48", "2099-03-24T08:00"},
 	} {
 		for _, part := range want {
-			if got := string(preview.Parts[0][n].Item); !strings.Contains(got, part) {
+			if got := preview.Rows[n].FormerID + string(preview.Rows[n].Item); !strings.Contains(got, part) {
 				t.Errorf("got %s, want %s", got, part)
 			}
 		}
