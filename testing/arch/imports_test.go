@@ -69,8 +69,8 @@ func isTestPackage(path string) bool {
 func strayLibraries(source *tree) (found []finding) {
 	allowed := map[string]string{
 		"github.com/urfave/cli":          "cli",
-		"github.com/arran4/golang-ical":  "cli",
-		"github.com/teambition/rrule-go": "cli",
+		"github.com/arran4/golang-ical":  "node/web/ical",
+		"github.com/teambition/rrule-go": "node/web/ical",
 		"github.com/xuri/excelize":       "node/web/sheet",
 		"github.com/hashicorp/raft":      "node/cluster/membership",
 	}

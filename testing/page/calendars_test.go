@@ -1,6 +1,24 @@
 package page_test
 
-import "testing"
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+)
+
+// upload gives a file to the field with a label.
+func (u *user) upload(label, name, content string) {
+	u.t.Helper()
+	path := filepath.Join(u.t.TempDir(), name)
+	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
+		u.t.Fatal(err)
+	}
+
+	u.find("field", label)
+	u.run(chromedp.SetUploadFiles(chromedp.CSS("input[type=file]"), []string{path}))
+}
 
 // A person pastes holidays into a calendar. A report on each last day of the month moves past them, and is backfilled.
 func TestAScheduleFollowsACalendarAndIsBackfilled(t *testing.T) {
@@ -11,11 +29,19 @@ func TestAScheduleFollowsACalendarAndIsBackfilled(t *testing.T) {
 	u.click("Calendars")
 	u.click("New calendar")
 	u.fill("Name", "Bank")
+	u.upload("Add an .ics file", "holidays.ics", "BEGIN:VCALENDAR\nBEGIN:VEVENT\nSUMMARY:2. Weihnachtstag\nDTSTART:20001226\nRRULE:FREQ=YEARLY\nEND:VEVENT\nEND:VCALENDAR\n")
+	u.sees("16 dates:", "Took 16 dates")
+	u.until("the event is a line", `document.querySelector("[name=dates]").value.startsWith("[2. Weihnachtstag] 20")`)
+	u.screenshots("ics")
+	u.fill("Closed dates", "Date\tName\n12/25/2026\tChristmas\n31-Dec-2026")
+	u.sees("2 dates: Fri 25 Dec 2026 and Thu 31 Dec 2026", "Left out the header")
 	u.fill("Closed dates", "1/2/2024")
 	u.click("Create")
-	u.sees("“1/2/2024” is not clear")
+	u.sees("has an unclear date")
+	u.choose("Order of day and month", "Day first")
+	u.sees("1 date: Thu 1 Feb 2024")
 	u.fill("Closed dates", "24.12.2026 bis 31.12.2026")
-	u.sees("join a range with “to”")
+	u.sees("join a range with")
 	u.fill("Closed dates", "Thu 24 Dec 2026 to Thu 31 Dec 2026\nFriday, 1 Jan 2027, 2027-01-06")
 	u.sees("10 dates")
 	u.fill("Closed dates", "Good Friday\t29.3.2024\nApril 1, 2024\n\n24 Dec 2024 to 2024-12-26")

@@ -10,7 +10,7 @@ type cell struct {
 	show func() string
 	// code is what the cell shows if its format adds leading zeros, such as INV-0007; else "".
 	code string
-	// former is the text that 0.7.0 has read, if that was another. The ids of stored items depend on it.
+	// former is the text that 0.7.0 has read, if that was another. Row.FormerID depends on it.
 	former *string
 
 	order       string // in which a date shows its day and month as numbers: dayFirst, monthFirst, localOrder or ""

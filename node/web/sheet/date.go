@@ -74,6 +74,13 @@ func readDate(text string, order func() string) (cellDate, error) {
 	return d, nil
 }
 
+func checkDateOrder(order string) error {
+	if order != "" && order != dayFirst && order != monthFirst {
+		return api.Errorf(api.Invalid, "date_order", "%.20q is not an order of dates: use dmy for day first, or mdy for month first", order)
+	}
+	return nil
+}
+
 // hasDate reports whether a text begins with a date, in any order.
 func hasDate(text string) bool {
 	_, err := readDate(text, func() string { return "" })

@@ -136,10 +136,13 @@ func (e *evidence) only() string {
 
 func (e *evidence) form() string { return slices.Min(slices.Collect(maps.Keys(e.examples))) }
 
+func (e *evidence) note(cells string) string {
+	words := map[string]string{dayFirst: "day first", monthFirst: "month first", point: "with a decimal point", comma: "with a decimal comma"}
+	return fmt.Sprintf("%s are read %s, as %s shows", cells, words[e.form()], e.examples[e.form()])
+}
+
 // notes say what the columns have decided, since one wrong cell could decide for all.
 func (f *columnForms) notes() (notes []string) {
-	words := map[string]string{dayFirst: "day first", monthFirst: "month first", point: "with a decimal point", comma: "with a decimal comma"}
-
 	for _, all := range []map[string]*evidence{f.orders, f.marks} {
 		for _, field := range slices.Sorted(maps.Keys(all)) {
 			shown := all[field]
@@ -151,7 +154,7 @@ func (f *columnForms) notes() (notes []string) {
 			if key, isData := strings.CutPrefix(field, dataColumn); isData {
 				cells = fmt.Sprintf("the cells of %q", key)
 			}
-			notes = append(notes, fmt.Sprintf("%s are read %s, as %s shows", cells, words[shown.form()], shown.examples[shown.form()]))
+			notes = append(notes, shown.note(cells))
 		}
 	}
 	return append(notes, f.notesOfSwaps()...)

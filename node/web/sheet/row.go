@@ -32,6 +32,7 @@ func (r *importer) rowOf(m mapping, from sheetRow) Row {
 		}
 	}
 
+	row.cells = slices.Clone(row.cells) // it stays in memory, so it drops its spare room
 	row.due = cells[dueField]
 
 	item, err := itemOf(cells)

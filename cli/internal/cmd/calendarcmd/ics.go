@@ -1,11 +1,13 @@
 package calendarcmd
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/belfryhq/belfry/cli/internal/kit/bind"
 	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/node/web/ical"
 )
 
 // icsFileMax bounds an iCalendar file, in bytes. Years of a person's meetings have a few MB.
@@ -14,7 +16,7 @@ const icsFileMax = 50e6
 // icsOptions name iCalendar files, and choose among their events.
 type icsOptions struct {
 	paths  []string
-	filter icsFilter
+	filter ical.Filter
 }
 
 func (o *icsOptions) fileFlag(usage string) bind.Flag { return bind.Strings(&o.paths, "ics", usage) }
@@ -48,7 +50,7 @@ func (o *icsOptions) dates(s *cmdkit.Session) ([]string, error) {
 	var all []string
 	for _, file := range files {
 		all = append(all, file.Dates()...)
-		if mayHaveObservances(file) {
+		if file.MayHaveObservances() {
 			s.Term.Note("the file may also close working days, such as observances: list them with belfry calendar preview --ics FILE, then add --ics-only or --ics-except")
 		}
 	}
@@ -62,22 +64,27 @@ func (o *icsOptions) dates(s *cmdkit.Session) ([]string, error) {
 }
 
 // read reads the files of --ics through the filter, and says what each contributes.
-func (o *icsOptions) read(s *cmdkit.Session) (files []*closedDays, _ error) {
+func (o *icsOptions) read(s *cmdkit.Session) (files []*ical.ClosedDays, _ error) {
 	for _, path := range o.paths {
 		content, err := s.Files.ReadBytes(path, icsFileMax, "export only the calendar of the closed days")
 		if err != nil {
 			return nil, input.Usagef("--ics: %v", err)
 		}
 
-		days, err := input.UntilInterrupted(s.Files.Interrupted, func() (*closedDays, error) { return readClosedDays(content, s.Term.Now().Year(), o.filter) })
+		days, err := input.UntilInterrupted(s.Files.Interrupted, func() (*ical.ClosedDays, error) {
+			return ical.Read(s.Files.Interrupted, content, s.Term.Now().Year(), o.filter)
+		})
+		if _, isOfEvent := errors.AsType[ical.EventError](err); isOfEvent {
+			return nil, input.Usagef("--ics %s: %v, or leave it out with --ics-except", path, err)
+		}
 		if err != nil {
 			return nil, input.Usagef("--ics %s: %v", path, err)
 		}
 		files = append(files, days)
 	}
 
-	if err := o.filter.Check(files); err != nil {
-		return nil, err
+	if text, isUnmatched := o.filter.Unmatched(files); isUnmatched {
+		return nil, input.Usagef("no event has %q in its name or category: list them with belfry calendar preview --ics FILE", text)
 	}
 
 	for _, days := range files {

@@ -7,6 +7,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/kit/bind"
 	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/show/render"
+	"github.com/belfryhq/belfry/node/web/ical"
 )
 
 type previewOptions struct {
@@ -35,15 +36,15 @@ func (o *previewOptions) run(_ context.Context, s *cmdkit.Session) error {
 		return err
 	}
 
-	days := listICSDays(files, o.year)
+	days := ical.ListDays(files, o.year)
 	if s.JSON {
 		return s.Term.PrintAsJSON(map[string]any{"days": days})
 	}
-	return s.Term.Print(render.Table([]render.Column[icsDay]{
-		{Head: "DATE", Cell: func(d icsDay) string { return d.Date }},
-		{Head: "DAY", Cell: func(d icsDay) string { return d.Weekday }},
-		{Head: "OUTCOME", Cell: func(d icsDay) string { return string(d.Outcome) }},
-		{Head: "CATEGORY", Cell: func(d icsDay) string { return d.Category }},
-		{Head: "NAME", Cell: func(d icsDay) string { return d.Name }},
+	return s.Term.Print(render.Table([]render.Column[ical.Day]{
+		{Head: "DATE", Cell: func(d ical.Day) string { return d.Date }},
+		{Head: "DAY", Cell: func(d ical.Day) string { return d.Weekday }},
+		{Head: "OUTCOME", Cell: func(d ical.Day) string { return string(d.Outcome) }},
+		{Head: "CATEGORY", Cell: func(d ical.Day) string { return d.Category }},
+		{Head: "NAME", Cell: func(d ical.Day) string { return d.Name }},
 	}, days, true))
 }

@@ -1,5 +1,6 @@
 // Imports scheduled items from a CSV file, a workbook or from pasted cells.
 import { useEffect, useRef, useState } from "preact/hooks"
+import { dateOrders } from "../dates"
 import { Options, TargetOptions, useTargets, ZoneField } from "../fields"
 import { Help } from "../manual"
 import { ErrorNote, Field, InputField, useHeading } from "../parts"
@@ -10,7 +11,6 @@ import { ImportRows } from "./import-rows"
 import { type Preview, type Sheet, usePreview } from "./import-sheet"
 import { ImportResult, useImport } from "./import-store"
 
-const dateOrders = { "": "Choose one", dmy: "Day first: 31/12/2099", mdy: "Month first: 12/31/2099" }
 const decimalMarks = { "": "Choose one", point: "Point: 1,200.50", comma: "Comma: 1.200,50" }
 
 /** What the user must still choose before the rows mean anything. */

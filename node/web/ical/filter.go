@@ -1,25 +1,23 @@
-package calendarcmd
+package ical
 
 import (
 	"slices"
 	"strings"
-
-	"github.com/belfryhq/belfry/cli/internal/kit/input"
 )
 
-// icsFilter chooses events by parts of their name or category. The zero value takes all.
-type icsFilter struct{ Only, Except []string }
+// Filter chooses events by parts of their name or category. The zero value takes all.
+type Filter struct{ Only, Except []string }
 
 // icsLabel is what a filter sees of an event.
 type icsLabel struct{ name, category string }
 
-func (f icsFilter) takes(label icsLabel) bool {
+func (f Filter) takes(label icsLabel) bool {
 	isChosen := len(f.Only) == 0 || slices.ContainsFunc(f.Only, label.contains)
 	return isChosen && !slices.ContainsFunc(f.Except, label.contains)
 }
 
-// Check refuses a text that matches no event, since a typo would close the wrong days.
-func (f icsFilter) Check(files []*closedDays) error {
+// Unmatched returns a text that matches no event, and whether there is one. Such a typo would close the wrong days.
+func (f Filter) Unmatched(files []*ClosedDays) (string, bool) {
 	var events []icsEntry
 	for _, file := range files {
 		events = append(events, file.entries...)
@@ -27,10 +25,10 @@ func (f icsFilter) Check(files []*closedDays) error {
 
 	for _, text := range slices.Concat(f.Only, f.Except) {
 		if !slices.ContainsFunc(events, func(e icsEntry) bool { return e.label.contains(text) }) {
-			return input.Usagef("no event has %q in its name or category: list them with belfry calendar preview --ics FILE", text)
+			return text, true
 		}
 	}
-	return nil
+	return "", false
 }
 
 // contains ignores case, and the kinds of spaces and apostrophes. An empty text matches nothing.

@@ -1,4 +1,4 @@
-package calendarcmd
+package ical
 
 import (
 	"errors"

@@ -1,4 +1,4 @@
-package calendarcmd
+package ical
 
 import (
 	"errors"
@@ -8,10 +8,9 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	ics "github.com/arran4/golang-ical"
-
-	"github.com/belfryhq/belfry/cli/internal/kit/input"
 )
 
 // icsEvent reads the days of an event.
@@ -32,7 +31,7 @@ func (e *icsEvent) value(name ics.ComponentProperty) string {
 // values are those of a property that may have several lines, each with a list.
 func (e *icsEvent) values(name ics.ComponentProperty) (all []string) {
 	for _, p := range e.event.GetProperties(name) {
-		all = append(all, input.Words(p.Value)...)
+		all = append(all, strings.FieldsFunc(p.Value, func(r rune) bool { return r == ',' || unicode.IsSpace(r) })...)
 	}
 	return all
 }

@@ -1,15 +1,12 @@
-package calendarcmd
+package ical
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"time"
-
-	"github.com/belfryhq/belfry/cli/internal/show/render"
 )
-
-// This file reads the closed days of an iCalendar file.
 
 // The whole years around this one whose days are read. Repetitions have no end, and a backfill needs past days.
 const (
@@ -17,11 +14,18 @@ const (
 	icsYearsAhead = 10
 )
 
-// closedDays are the days of the all-day events of an iCalendar file. A day is a time at midnight UTC.
-type closedDays struct {
+// daysMax bounds the memory for the days of all events. A century of daily events has 36,525.
+const daysMax = 2_000_000
+
+// EventError says that an event cannot be read. A [Filter] can leave the event out.
+type EventError struct{ error }
+
+// ClosedDays are the days of the all-day events of an iCalendar file. A day is a time at midnight UTC.
+type ClosedDays struct {
 	first, last time.Time // the span that is read
 	days        map[string]bool
 	entries     []icsEntry
+	size        int       // the days of all entries
 	doubts      []string  // notes about rules that may mean something else
 	outside     bool      // events have days outside of the span
 	lastSingle  time.Time // the last day of an event that does not repeat, also before the span
@@ -30,20 +34,20 @@ type closedDays struct {
 // icsEntry is an event with its days within the span. Of a timed event, it has only the first.
 type icsEntry struct {
 	label   icsLabel
-	outcome icsOutcome
+	outcome Outcome
 	days    []time.Time
 }
 
-// icsOutcome says that an event closes its days, or why it leaves them open.
-type icsOutcome string
+// Outcome says that an event closes its days, or why it leaves them open.
+type Outcome string
 
 const (
-	icsClosed   icsOutcome = "closed"
-	icsFiltered icsOutcome = "filtered"
-	icsTimed    icsOutcome = "timed"
+	icsClosed   Outcome = "closed"
+	icsFiltered Outcome = "filtered"
+	icsTimed    Outcome = "timed"
 )
 
-func (c *closedDays) count(outcome icsOutcome) (n int) {
+func (c *ClosedDays) count(outcome Outcome) (n int) {
 	for _, e := range c.entries {
 		if e.outcome == outcome {
 			n++
@@ -53,15 +57,15 @@ func (c *closedDays) count(outcome icsOutcome) (n int) {
 }
 
 // Dates returns the closed days in order, such as 2026-12-25.
-func (c *closedDays) Dates() []string { return slices.Sorted(maps.Keys(c.days)) }
+func (c *ClosedDays) Dates() []string { return slices.Sorted(maps.Keys(c.days)) }
 
-// readClosedDays returns at least one day, unless the filter has left out events.
-func readClosedDays(file []byte, year int, filter icsFilter) (*closedDays, error) {
+// Read returns at least one day, unless the filter has left out events. year is the present one. Closing stop ends it early.
+func Read(stop <-chan struct{}, file []byte, year int, filter Filter) (*ClosedDays, error) {
 	events, err := parseICS(file)
 	if err != nil {
 		return nil, err
 	}
-	c := &closedDays{
+	c := &ClosedDays{
 		first: time.Date(year-icsYearsBack, 1, 1, 0, 0, 0, 0, time.UTC), last: time.Date(year+icsYearsAhead, 12, 31, 0, 0, 0, 0, time.UTC),
 		days: map[string]bool{},
 	}
@@ -70,7 +74,15 @@ func readClosedDays(file []byte, year int, filter icsFilter) (*closedDays, error
 		replaced[e.value("UID")] = append(replaced[e.value("UID")], e.values("RECURRENCE-ID")...)
 	}
 	for _, e := range events {
+		select {
+		case <-stop:
+			return nil, errors.New("reading it was interrupted: try again")
+		default:
+		}
+
 		switch {
+		case c.size > daysMax:
+			return nil, errors.New("its events have too many days: export only the calendar of the closed days")
 		case e.value("STATUS") == "CANCELLED", e.value("X-APPLE-SPECIAL-DAY") == "ALTERNATE-WORKDAY": // Apple lists these among China's holidays
 		case !e.allDay():
 			c.addTimed(e)
@@ -79,7 +91,7 @@ func readClosedDays(file []byte, year int, filter icsFilter) (*closedDays, error
 			c.entries = append(c.entries, icsEntry{e.label(), icsFiltered, days})
 		default:
 			if err := c.add(e, replaced[e.value("UID")]); err != nil {
-				return nil, fmt.Errorf("the event %.60q: %w: correct it, or leave it out with --ics-except", e.value("SUMMARY"), err)
+				return nil, EventError{fmt.Errorf("the event %.60q: %w: correct it", e.value("SUMMARY"), err)}
 			}
 		}
 	}
@@ -89,11 +101,11 @@ func readClosedDays(file []byte, year int, filter icsFilter) (*closedDays, error
 	case c.outside:
 		return nil, fmt.Errorf("it has no all-day events from %d to %d: export a newer calendar", c.first.Year(), c.last.Year())
 	}
-	return nil, fmt.Errorf("it has no all-day events (and %s): export a calendar that has the closed days as all-day events", render.Count(c.count(icsTimed), "timed event"))
+	return nil, fmt.Errorf("it has no all-day events (and %s): export a calendar that has the closed days as all-day events", counted(c.count(icsTimed), "timed event"))
 }
 
 // add closes the days of an all-day event.
-func (c *closedDays) add(e *icsEvent, replaced []string) error {
+func (c *ClosedDays) add(e *icsEvent, replaced []string) error {
 	days, err := c.daysOf(e, replaced)
 	if err != nil {
 		return err
@@ -109,7 +121,7 @@ func (c *closedDays) add(e *icsEvent, replaced []string) error {
 	return nil
 }
 
-func (c *closedDays) addTimed(e *icsEvent) {
+func (c *ClosedDays) addTimed(e *icsEvent) {
 	entry := icsEntry{label: e.label(), outcome: icsTimed}
 	if start, err := parseICSTime(e.value("DTSTART")); err == nil {
 		entry.days = []time.Time{e.localClock(start).Truncate(icsDayLength)}
@@ -118,7 +130,7 @@ func (c *closedDays) addTimed(e *icsEvent) {
 }
 
 // daysOf returns the days of an all-day event within the span, and notes how far the file reaches.
-func (c *closedDays) daysOf(e *icsEvent, replaced []string) (days []time.Time, _ error) {
+func (c *ClosedDays) daysOf(e *icsEvent, replaced []string) (days []time.Time, _ error) {
 	start, length, err := e.span()
 	if err != nil {
 		return nil, err
@@ -148,6 +160,8 @@ func (c *closedDays) daysOf(e *icsEvent, replaced []string) (days []time.Time, _
 			c.lastSingle = latest(c.lastSingle, end)
 		}
 	}
+
+	c.size += len(days)
 	return days, nil
 }
 

@@ -1,4 +1,4 @@
-package calendarcmd
+package ical
 
 import (
 	"strings"
@@ -103,7 +103,7 @@ func TestTheDaysOfAnICSFile(t *testing.T) {
 		{"a change of all later repetitions", icsOf(day + "RECURRENCE-ID;RANGE=THISANDFUTURE:20261223"), `the event "Büro": EXRULE and RANGE …`},
 	} {
 		var got string
-		if days, err := readClosedDays([]byte(c.file), 2026, icsFilter{}); err != nil {
+		if days, err := Read(nil, []byte(c.file), 2026, Filter{}); err != nil {
 			got = err.Error()
 		} else {
 			got = strings.Join(days.Dates(), " ")
@@ -116,7 +116,7 @@ func TestTheDaysOfAnICSFile(t *testing.T) {
 
 // The warning that only repeating events are left needs this date most when it is long ago.
 func TestTheLastSingleEventOfAnICSFileMayBeOld(t *testing.T) {
-	days, err := readClosedDays([]byte(icsOf("DTSTART;VALUE=DATE:20030418", "DTSTART;VALUE=DATE:20021225 RRULE:FREQ=YEARLY")), 2026, icsFilter{})
+	days, err := Read(nil, []byte(icsOf("DTSTART;VALUE=DATE:20030418", "DTSTART;VALUE=DATE:20021225 RRULE:FREQ=YEARLY")), 2026, Filter{})
 	if err != nil || days.lastSingle.Year() != 2003 {
 		t.Errorf("got %+v and the error %v, want a last single event in 2003", days, err)
 	}
@@ -133,7 +133,7 @@ func TestAFilterFindsTheCategoryWhereProgramsWriteIt(t *testing.T) {
 	} {
 		file := icsOf("DTSTART:20270101 "+lines, other, "DTSTART:damaged")
 
-		days, err := readClosedDays([]byte(file), 2026, icsFilter{Only: []string{"bank holiday"}})
+		days, err := Read(nil, []byte(file), 2026, Filter{Only: []string{"bank holiday"}})
 		if err != nil || strings.Join(days.Dates(), " ") != "2027-01-01" {
 			t.Errorf("%s: got %+v and the error %v", lines, days, err)
 		}

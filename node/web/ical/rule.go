@@ -1,4 +1,4 @@
-package calendarcmd
+package ical
 
 import (
 	"errors"
@@ -46,7 +46,7 @@ func (e *icsEvent) repetitions(text string, start, last time.Time) (days []time.
 			return days, nil
 		case !day.After(start) || !isInWeeks(day):
 		case day.After(until):
-			e.doubt = fmt.Sprintf("ends at a time in UTC, so %s stays open: if that time is your midnight, add the day with --dates", day.Format(time.DateOnly))
+			e.doubt = fmt.Sprintf("ends at a time in UTC, so %s stays open: if that time is your midnight, add that date too", day.Format(time.DateOnly))
 			return days, nil
 		case day.After(last):
 			return append(days, day), nil
