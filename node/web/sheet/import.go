@@ -2,6 +2,7 @@ package sheet
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json/jsontext"
 	"fmt"
@@ -188,8 +189,6 @@ func (r *importer) checkChoices() error {
 	_, _, zoneErr := r.zones.LocalTime("", "2000-01-01 00:00", in.Zone)
 
 	switch {
-	case !slices.Contains([]string{"", dayFirst, monthFirst}, in.DateOrder):
-		return api.Errorf(api.Invalid, "date_order", "%.20q is not an order of dates: use dmy for day first, or mdy for month first", in.DateOrder)
 	case !slices.Contains([]string{"", point, comma}, in.DecimalMark):
 		return api.Errorf(api.Invalid, "decimal_mark", "%.20q is not a decimal mark: use point or comma", in.DecimalMark)
 	case clockErr != nil && in.TimeOfDay != "":
@@ -199,7 +198,7 @@ func (r *importer) checkChoices() error {
 	case zoneErr != nil:
 		return zoneErr
 	}
-	return checkOffset(in.Offset, r.zones)
+	return cmp.Or(checkDateOrder(in.DateOrder), checkOffset(in.Offset, r.zones))
 }
 
 // addZoneToDelays gives the chosen zone to the items with after, whose runs may use it.

@@ -91,5 +91,10 @@ func (p pattern) fill(from sheetRow) (value cell, used []cell) {
 	case len(used) == 1 && used[0].text == text:
 		return used[0], used
 	}
-	return cell{text: text, show: func() string { return join(cell.shown) }, code: join(cell.untyped), former: new(join(cell.formerText))}, used
+
+	value = cell{text: text, show: func() string { return join(cell.shown) }, code: join(cell.untyped)}
+	if len(used) > 0 && p[0].text == "" { // as in {{ Date }} {{ Time }}
+		value.order = used[0].order
+	}
+	return value.formerly(join(cell.formerText)), used
 }

@@ -72,8 +72,8 @@ func (m mapping) countUsedCells(from sheetRow) (own, merged int) {
 
 func (m mapping) takeExamples(from sheetRow) {
 	for n := range m.columns {
-		if text := from.at(n).text; m.columns[n].Example == "" && text != "" {
-			m.columns[n].Example = fmt.Sprintf("%.60s", text)
+		if c := from.at(n); m.columns[n].Example == "" && c.text != "" {
+			m.columns[n].Example = fmt.Sprintf("%.60s", c.shown())
 		}
 	}
 }

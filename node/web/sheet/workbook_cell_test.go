@@ -176,6 +176,11 @@ func TestADateThatTheSpreadsheetMayHaveSwapped(t *testing.T) {
 			t.Errorf("%s: got %s, want %s", name, got, c.want)
 		}
 	}
+
+	file := fileOf(t, false, []any{"Day"}, []any{"25/03/2099"}, []any{formatted{april3, "mm/dd/yyyy"}})
+	if got := outcome(Import{Values: map[string]string{dueField: "{{ Day }} 09:00"}}, file); !strings.Contains(got, "is stored as 3 April") {
+		t.Errorf("in a value: got %s, want a question", got)
+	}
 }
 
 // The ids are those that the release 0.7.0 gives this workbook with the same choices.
