@@ -78,6 +78,9 @@ func TestAScheduleFollowsACalendarAndIsBackfilled(t *testing.T) {
 	u.fillTime("to", "2024-04-15")
 	u.sees("2 runs, for Thu 29 Feb 2024, 09:00 to Tue 2 Apr 2024, 09:00")
 	u.screenshots("backfill")
+	u.click("Only missing times")
+	u.sees("It has no missing time", "The schedule was created", "clear “Only missing times”")
+	u.click("Only missing times")
 	u.click("Start 2 runs")
 	u.sees("2 of 2 runs ended", "began a backfill of 2 runs", "the backfill is done")
 

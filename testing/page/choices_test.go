@@ -52,6 +52,7 @@ func TestFindAScheduleAndCopyItWithOtherTimes(t *testing.T) {
 	}
 	u.fill("Name", "Import at work")
 	u.choose("Days", "On days of the week")
+	u.click("Monday to Friday")
 	u.click("Fri")
 	u.choose("How often", "every 10 minutes")
 	u.choose("First time", "09:00")
@@ -65,11 +66,12 @@ func TestFindAScheduleAndCopyItWithOtherTimes(t *testing.T) {
 	}
 }
 
-// A user chooses the first Monday of the month, then the 15th. The schedule runs on the chosen days alone.
+// A user chooses Fridays, the first Monday of the month, then the 15th. The schedule runs on the chosen days alone.
 func TestChooseDaysOfTheMonth(t *testing.T) {
 	p, _ := startNode(t)
 	u := visit(t, p, "/schedules?new=1")
 	for _, of := range []struct{ days, click, cron string }{
+		{"On days of the week", "Fri", "0 9 * * 5"},
 		{"On the first … of the month", "Mon", "0 9 * * MON#1"},
 		{"On the last … of the month", "Fri", "0 9 * * MONL,FRIL"}, // the days stay
 		{"On days of the month", "15", "0 9 15 * *"},
@@ -81,4 +83,30 @@ func TestChooseDaysOfTheMonth(t *testing.T) {
 	}
 	u.choose("Another time", "16:00")
 	u.sees("At 09:00 and 16:00")
+
+	for words, cron := range map[string]string{
+		"every Friday at noon":                "0 12 * * 5",
+		"9am on Mon, Wed and Fri":             "0 9 * * 1,3,5",
+		"Friday to Monday at 5:30 pm":         "30 17 * * 0,1,5,6",
+		"weekends 12am":                       "0 0 * * 0,6",
+		"daily at 9":                          "0 9 * * *",
+		"at midnight":                         "0 0 * * *",
+		"every 15 minutes on weekdays":        "*/15 * * * 1-5",
+		"every 2 hours":                       "0 */2 * * *",
+		"on the 15th of every month at 18.00": "0 18 15 * *",
+		"first Monday of the month at 8am":    "0 8 * * MON#1",
+		"the last day of each month at 23:00": "0 23 L * *",
+		"every other Friday at noon":          "",
+		"every Friday":                        "",
+		"every 7 minutes":                     "",
+		"Mondays at 9:00 and 17:00":           "",
+		"Mondays at 13pm":                     "",
+	} {
+		u.fill("When", words)
+		if cron == "" {
+			u.sees("Belfry cannot read “" + words + "”")
+		} else {
+			u.until(words+" is "+cron, fmt.Sprintf(`document.querySelector(".when code")?.textContent === %q`, cron))
+		}
+	}
 }

@@ -22,7 +22,8 @@ func TestEveryWeekdayAtNineInPeoplesOwnTime(t *testing.T) {
 		u.run(chromedp.Navigate("http://" + p.HTTP))
 		u.click("New schedule")
 		u.fill("Name", zone)
-		u.choose("Days", "On days of the week") // Monday to Friday at 09:00
+		u.choose("Days", "On days of the week")
+		u.click("Monday to Friday")
 		u.choose("What runs", "greets")
 		u.sees(", 09:00")
 		if zone != "Asia/Kolkata" {

@@ -31,6 +31,7 @@ export function BackfillDialog({ trigger: t, missingIn, close }: { trigger: Trig
   const status = useRef<HTMLParagraphElement>(null), refusal = counted.error && withLabels(counted.error, status.current?.closest("form"))
   const { note, doubts, continued, left_out: leftOut } = counted.value ?? {}
   const otherRuns = missing && !!note // a leader of an older release sends the note without doubts
+  const beginsEarlier = missing && typed && from <= toInput(t.created_date, t.time_zone).slice(0, 10)
   const send = async () => {
     // The form requires the checkbox of OtherRuns. After a refusal, the preview names the runs that have begun since.
     const started = await ask<Times>("trigger.backfill", { ...input, ...(otherRuns && { repeat: true }) }).finally(() => counted.reload())
@@ -46,6 +47,10 @@ export function BackfillDialog({ trigger: t, missingIn, close }: { trigger: Trig
       </div>
       <p class="first"><label><input type="checkbox" name="missing" checked={missing} onChange={event => setMissing(event.currentTarget.checked)} /> Only missing times</label></p>
       <p role="status" ref={status}>{n ? <b>{timesWords(counted.value!, t)}.</b> : n === 0 ? leftOut ? "No time on these days gets a run." : `It has no ${missing ? "missing" : "past"} time on these days.` : !counted.error && <span class="soft">{typed ? "Counting…" : "Choose the days to see how many runs they have."}</span>}</p>
+      {beginsEarlier && <p>
+        The schedule was created <When at={t.created_date} away={false} seconds={false} />. An earlier time is missing only if a backfill has tried it.
+        To run the others, clear “Only missing times”.
+      </p>}
       {!!continued && <p>{count(continued, "run")} {continued === 1 ? "continues" : "continue"} after the finished steps of an earlier run.</p>}
       {!missing && (repeat || !!leftOut) && <p><label><input type="checkbox" name="repeat" checked={repeat} onChange={event => setRepeat(event.currentTarget.checked)} /> Also run the times that are done or may be done</label></p>}
       {!repeats && (restart || !!continued) && <p><label><input type="checkbox" name="restart" checked={restart} onChange={event => setRestart(event.currentTarget.checked)} /> Run the finished steps again</label></p>}

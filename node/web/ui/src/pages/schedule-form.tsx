@@ -8,7 +8,7 @@ import { readWhole } from "../numbers"
 import { ErrorNote, Field, type Fields, Form, InputField, readData, say, sentenceOf, useHeading } from "../parts"
 import { goBack, place, replace, setQuery } from "../route"
 import { fromInput, momentIn, relative, stepOf, toInput, utc } from "../time"
-import { cronOf } from "../times-in-words"
+import { cronOf, errorOfWords } from "../times-in-words"
 import { changeBetween, cityOf, shownZone, showsUTC, zone, zoneNamed } from "../zones"
 import { SeamNote } from "./schedule-seam"
 import { WhenField } from "./schedule-when"
@@ -32,7 +32,7 @@ function takeZone(field: HTMLInputElement): void {
 /** What the form says, as the API takes it. null gives a field its default. */
 function read(fields: Fields): object {
   return {
-    name: fields.name, description: fields.description, cron_schedule: fields.cron_schedule, time_zone: namesZone(fields.cron_schedule!) ? undefined : fields.time_zone, data: readData(fields.data!),
+    name: fields.name, description: fields.description, cron_schedule: cronOf(fields.cron_schedule!), time_zone: namesZone(fields.cron_schedule!) ? undefined : fields.time_zone, data: readData(fields.data!),
     ...readTarget(fields), running_user: fields.running_user ? { id: fields.running_user } : null,
     overlap: fields.overlap, catch_up: fields.catch_up, catch_up_window: fields.catch_up_window || null, jitter: fields.jitter || null,
     starts_at: fromInput(fields.starts_at, fields.time_zone), ends_at: fromInput(fields.ends_at, fields.time_zone), retry: readRetry(fields),
@@ -47,7 +47,8 @@ export function ScheduleForm({ trigger, like }: { trigger?: Trigger; like?: Trig
   const [t] = useState(trigger) // as it was when the form opened
   const [from] = useState(trigger ?? like)
   const update = useUpdate("trigger", t)
-  const [cron, setCron] = useState(from?.cron_schedule ?? "0 9 * * *")
+  const [typed, setTyped] = useState(from?.cron_schedule ?? "0 9 * * *")
+  const cron = cronOf(typed)
   const [of, setOf] = useState(from?.time_zone ?? shownZone())
   const [starts, setStarts] = useState(toInput(from?.starts_at, of)), [ends, setEnds] = useState(toInput(from?.ends_at, of))
   const [days, setDays] = useState<Days>({ calendar: from?.calendar?.id ?? "", on_closed: from?.on_closed ?? "skip" })
@@ -60,6 +61,9 @@ export function ScheduleForm({ trigger, like }: { trigger?: Trigger; like?: Trig
   useHeading(title)
   const close = () => from ? setQuery({ edit: "", copy: "" }) : goBack("/schedules")
   const send = async (fields: Fields, before: Fields) => {
+    const unread = errorOfWords(cron)
+    if (unread) throw unread
+
     if (t) {
       await update(changed(read(before), read(fields)))
       say("Saved")
@@ -75,10 +79,10 @@ export function ScheduleForm({ trigger, like }: { trigger?: Trigger; like?: Trig
     <div class="two wide">
       <div class="sheet pad"><Form manual="schedules" send={send} of={t} submit={t ? "Save" : "Create"} close={close} draft={t ? draftOf(t) : from ? "like " + from.id : "new schedule " + place.value.query.get("function")}>{error => <>
         <NameField of={from} copy={!t} error={error} />
-        <WhenField cron={cron} typed={field => { takeZone(field); setCron(field.value) }} error={error} />
+        <WhenField text={typed} cron={cron} typed={field => { takeZone(field); setTyped(field.value) }} error={error} />
         <ZoneField chosen={of} choose={setOf} error={error} />
         <CalendarFields stored={from?.calendar} days={days} set={change => setDays(last => ({ ...last, ...change }))} error={error} />
-        <Explained cron={cron} of={of} days={days} starts={fromInput(starts, of)} ends={fromInput(ends, of)} choose={setCron} />
+        <Explained cron={cron} of={of} days={days} starts={fromInput(starts, of)} ends={fromInput(ends, of)} />
         {t && <SeamNote trigger={t} change={changed(storedTimes, times)} zone={of} />}
         <FunctionField of={from} error={error} />
         <DataField data={from?.data} target={from ? (from.function ?? from.automation)?.id : place.value.query.get("function")} error={error} />
@@ -132,22 +136,22 @@ export function fromStart(cron: string, starts?: string | null): { from?: string
 }
 
 /** What an expression means, and its next times, as the server reads it. */
-function Explained({ cron, of, days, starts, ends, choose }: { cron: string; of: string; days: Days; starts: string | null; ends: string | null; choose: (cron: string) => void }) {
+function Explained({ cron, of, days, starts, ends }: { cron: string; of: string; days: Days; starts: string | null; ends: string | null }) {
   const [asked, setAsked] = useState(cron)
   useEffect(() => {
     const timer = setTimeout(() => setAsked(cron), 200)
     return () => clearTimeout(timer)
   }, [cron])
   const closed = days.calendar && days
-  const answer = useAnswer<Previewed>("trigger.preview", asked.trim() ? { cron_schedule: asked, ...(!namesZone(asked) && { time_zone: of }), count: 5, ...closed, ...fromStart(asked, starts) } : undefined)
+  const unread = errorOfWords(asked)
+  const answer = useAnswer<Previewed>("trigger.preview", asked.trim() && !unread ? { cron_schedule: asked, ...(!namesZone(asked) && { time_zone: of }), count: 5, ...closed, ...fromStart(asked, starts) } : undefined)
   const { value } = answer, times = value?.times.filter(at => !ends || +new Date(at) <= +new Date(ends))
   const last = times?.at(-1), change = last && changeBetween(of, "UTC", +new Date(last))
   const later = useAnswer<Previewed>("trigger.preview", change && !/^\s*@every|TZ=/i.test(asked) ? { cron_schedule: asked, time_zone: of, ...closed, count: 1, from: new Date(change).toISOString() } : undefined)
   const after = later.value?.times.find(at => !ends || +new Date(at) <= +new Date(ends))
-  const meant = cronOf(asked)
   return <div class="sheet pad beside" aria-live="polite"><h2>Next 5 runs</h2>
     {value?.words && <p>{sentenceOf(value.words)}</p>}
-    {meant ? <p>“{asked.trim()}” is <code>{meant}</code>. <button type="button" onClick={() => choose(meant)}>Use it</button></p>
+    {unread ? <p class="soft">{unread.message}</p>
       : asked.trim() ? <NextTimes answer={{ ...answer, value: value && { ...value, times: times! } }} of={of} /> : <p class="soft">They appear while you type when it runs.</p>}
     {after && <p>After clocks change: {momentIn(shownZone(of), after, now.peek())} <small>{cityOf(shownZone(of))} time</small></p>}
   </div>

@@ -1,5 +1,5 @@
 // When a schedule runs: set up by choices, or written as cron.
-import { useRef, useState } from "preact/hooks"
+import { useMemo, useRef, useState } from "preact/hooks"
 import type { ApiError } from "../api"
 import { type Choices, choicesOf, cronOfChoices, intervals, isNth } from "../choices"
 import { between } from "../cron-fields"
@@ -16,12 +16,20 @@ const kinds: Record<Choices["on"], string> = {
 const workdays = ["1", "2", "3", "4", "5"]
 const atFirst: Choices = { on: "every day", days: [], every: 0, minute: 0, hours: [9] }
 
-interface WhenProps { cron: string; typed: (field: HTMLInputElement) => void; error?: ApiError }
+interface WhenProps {
+  /** What stands in the field: an expression, or words. */
+  text: string
+  /** The expression that the text stands for. */
+  cron: string
+  typed: (field: HTMLInputElement) => void
+  error?: ApiError
+}
 
 /** The choices follow the expression, and write it. They leave one alone that says more than they can. */
-export function WhenField({ cron, typed, error }: WhenProps) {
+export function WhenField({ text, cron, typed, error }: WhenProps) {
   const field = useRef<HTMLInputElement>(null)
   const [last, setLast] = useState(atFirst)
+  const refused = useMemo(() => text, [error]) // the error is about this text alone
   const chosen = cronOfChoices(last) === cron ? last : choicesOf(cron) // several choices may mean the same
   const set = (change: Partial<Choices>) => {
     const next = { ...chosen ?? atFirst, ...change }
@@ -29,8 +37,8 @@ export function WhenField({ cron, typed, error }: WhenProps) {
     field.current!.value = cronOfChoices(next)
     field.current!.dispatchEvent(new Event("input", { bubbles: true })) // as if somebody had typed it, so the form keeps it
   }
-  // Only the days of the week begin with some chosen: elsewhere the first click would add a run to those.
-  const setKind = (on: Choices["on"]) => set({ on, days: on === "weekdays" ? workdays : chosen && isNth(on) && isNth(chosen.on) ? chosen.days : [] })
+  // No day is chosen at first, so a click on a day chooses that day.
+  const setKind = (on: Choices["on"]) => set({ on, days: chosen && isNth(on) && isNth(chosen.on) ? chosen.days : [] })
   return <fieldset class="field when"><legend>When</legend>
     <div class="buttons">
       <select aria-label="Days" value={chosen?.on ?? ""} onChange={event => setKind(event.currentTarget.value as Choices["on"])}>
@@ -40,9 +48,10 @@ export function WhenField({ cron, typed, error }: WhenProps) {
       {chosen && <Times chosen={chosen} set={set} />}
     </div>
     {chosen && chosen.on !== "every day" && <Days chosen={chosen} set={set} />}
-    <label>As cron<input ref={field} name="cron_schedule" aria-label="When, as cron" class="mono" autocomplete="off" spellcheck={false} value={cron} onInput={event => typed(event.currentTarget)} /></label>
-    <small>Minute, hour, day of the month, month, day of the week (MON#1,MON#3 for the first and third Monday); or @every 90m</small>
-    <ErrorNote error={error?.field === "cron_schedule" ? error : undefined} />
+    <label>As cron<input ref={field} name="cron_schedule" aria-label="When, as cron" class="mono" autocomplete="off" spellcheck={false} value={text} onInput={event => typed(event.currentTarget)} /></label>
+    {text !== cron && <p class="last">That is <code>{cron}</code>.</p>}
+    <small>Minute, hour, day of the month, month, day of the week (MON#1,MON#3 for the first and third Monday); @every 90m; or words, such as every Friday at noon</small>
+    <ErrorNote error={error?.field === "cron_schedule" && text === refused ? error : undefined} />
   </fieldset>
 }
 
@@ -54,6 +63,7 @@ function Days({ chosen: { on, days }, set }: PartProps) {
   return <div class="chips">
     {(on === "dates" ? daysOfMonth : daysOfWeek).map(([day, name]) =>
       <label key={day}><input type="checkbox" class="unseen" checked={days.includes(day)} onChange={() => toggle(day)} />{name}</label>)}
+    {on === "weekdays" && <button type="button" class="link text" onClick={() => set({ days: workdays })}>Monday to Friday</button>}
     {!days.length && <small>Choose at least one day.</small>}
     {late > 0 && <small>It does not run in months without {late > 1 ? "these days" : "this day"}.</small>}
   </div>
