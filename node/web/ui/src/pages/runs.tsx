@@ -33,7 +33,8 @@ export function Runs() {
   const folded = !Object.keys(filters).length // a filter may select a called run without its caller
   const searches = !!(filters.text || filters.name || filters.key)
   const foldsBuiltIn = folded || searches && mayFoldBuiltIn()
-  const listed = { ...filters, ...searches && { unstarted: true }, ...foldsBuiltIn && !showsBuiltIn() && { without_built_in: true } }
+  const fold = foldsBuiltIn && !showsBuiltIn() && { without_built_in: true }
+  const listed = { ...filters, ...fold, ...searches && { unstarted: true } }
   const list = useList<Run>("run.list", { ...listed, ...folded && { top_level: true }, brief: true }, ["run", "item", "trigger"])
   const hasBuiltIn = useHasBuiltIn(foldsBuiltIn)
   const byText = !!filters.text // changes of all that match take no text
@@ -50,7 +51,7 @@ export function Runs() {
       {!chosen.length && !byText && list.value?.some(isOpen) && <Action key="cancel all" needs="run.cancel_many" danger act={() => askCancelRuns(folded ? filters : listed)}>Cancel all unfinished…</Action>}
       {chosen.length > 0
         ? <>{toRerun.length > 0 && <Action needs="run.retry_many" shortcut="r" act={() => askRunAgain({ status, ids: toRerun }, selection.clear)}>Rerun…</Action>}<button type="button" onClick={selection.clear}>Clear</button></>
-        : ended.includes(status) && !byText && !!list.value?.length && <Action needs="run.retry_many" act={() => askRunAgain(allOf(filters))}>Rerun all {status.toLowerCase()}…</Action>}
+        : ended.includes(status) && !byText && !!list.value?.length && <Action needs="run.retry_many" act={() => askRunAgain(allOf({ ...filters, ...searches && fold }))}>Rerun all {status.toLowerCase()}…</Action>}
     </div>
     <div class="head">
       <Search {...searchField()} />
