@@ -42,6 +42,7 @@ func addIDs(rows []Row, user, salt string) {
 		if hasFormer {
 			row.restoreFormer(fields)
 			row.FormerID = formerIDs.next(fields)
+			row.former = nil // to free its memory
 		}
 		if row.FormerID == id {
 			row.FormerID = ""

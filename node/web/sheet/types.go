@@ -44,6 +44,8 @@ func (r *importer) applyTypes() error {
 			fields["data"] = encode(data)
 			row.Item = encode(fields)
 		}
+
+		row.cells = nil // they take more memory than the item
 	}
 	return nil
 }
