@@ -272,6 +272,7 @@ func answersOf(t *testing.T, node string) (answers []string) {
 			text = sizes.ReplaceAllString(strings.ReplaceAll(text, "~~", "~"), "") // the ids of forwarded requests are longer
 			text = hookRandoms.ReplaceAllString(text, "$1")
 			text = sealHashes.ReplaceAllString(text, "") // the two logs have other ids
+			text = batches.ReplaceAllString(text, `"batch"`)
 			text = tokenRandoms.ReplaceAllString(text, "")
 			text = ulids.ReplaceAllStringFunc(text, func(id string) string {
 				if numbers[id] == "" {
@@ -286,7 +287,10 @@ func answersOf(t *testing.T, node string) (answers []string) {
 	return answers
 }
 
-var sealHashes = regexp.MustCompile(`:[0-9a-f]{64}`)
+var (
+	sealHashes = regexp.MustCompile(`:[0-9a-f]{64}`)
+	batches    = regexp.MustCompile(`"batch":"\w+"`) // hashes of random request ids
+)
 
 // A standby gives the same answer as the leader, for every verb.
 func TestAnyNodeGivesTheSameAnswer(t *testing.T) {
