@@ -2,8 +2,6 @@ package page_test
 
 import (
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -18,13 +16,7 @@ const remindCode = "def execute(current_user, email: str, first_name='', refund:
 // chooseFile gives the import a file with this content.
 func (u *user) chooseFile(content string) {
 	u.t.Helper()
-	path := filepath.Join(u.t.TempDir(), "reminders.csv")
-	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
-		u.t.Fatal(err)
-	}
-
-	u.find("field", "CSV or Excel file")
-	u.run(chromedp.SetUploadFiles(chromedp.CSS("input[type=file]"), []string{path}))
+	u.upload("CSV or Excel file", "reminders.csv", content)
 }
 
 // fitsAPhone checks that only tables scroll sideways.
