@@ -1,0 +1,1 @@
+var p={"":"Choose one",dmy:"Day first: 31/12/2099",mdy:"Month first: 12/31/2099"},o=new Intl.DateTimeFormat("en-GB",{weekday:"short",day:"numeric",month:"short",year:"numeric",timeZone:"UTC"}),w=e=>o.format(new Date(e)).replace(",","");export{p as a,w as b};

@@ -1,0 +1,1 @@
+var n=/^(approved?|accept(ed)?|confirm(ed)?|grant(ed)?|yes|ok)$/i,o=/(^|[\W_])(declined?|reject(ed)?|den(y|ied)|refused?|cancel(l?ed)?|abort(ed)?|stop|not?)($|[\W_])/i,W=t=>t.find(e=>n.test(e))??t.find(e=>!o.test(e));export{n as a,o as b,W as c};

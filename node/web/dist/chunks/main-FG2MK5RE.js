@@ -1,0 +1,1 @@
+import"./chunk-LB4CDIW4.js";

@@ -1,1 +1,0 @@
-import"./chunk-IHFJD2X2.js";

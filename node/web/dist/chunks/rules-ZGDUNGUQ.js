@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-IJ4P6MUH.js";import"./chunk-DFLBT2ML.js";import"./chunk-NV6B6VJQ.js";import"./chunk-R6DZZSKI.js";import"./chunk-4243S635.js";import"./chunk-TF7DWLNJ.js";import"./chunk-GWXBOKFS.js";import"./chunk-56OHDQAC.js";import"./chunk-WYD4EYXQ.js";import"./chunk-IHFJD2X2.js";export{r as Rules,m as counted};
