@@ -32,10 +32,13 @@ linters:
           deny:
             - pkg: github.com/urfave/cli
               desc: only cli knows how commands are typed
+        calendars:
+          files: ["$all", "!**/node/web/ical/**"]
+          deny:
             - pkg: github.com/arran4/golang-ical
-              desc: only cli reads iCalendar files
+              desc: only node/web/ical reads iCalendar files
             - pkg: github.com/teambition/rrule-go
-              desc: only cli reads iCalendar files
+              desc: only node/web/ical reads iCalendar files
         consensus:
           files: ["$all", "!**/node/cluster/membership/**", "!**/node/cluster/boltfile/*_test.go"]
           deny:

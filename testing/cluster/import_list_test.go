@@ -101,7 +101,10 @@ func (o office) importAsWebUI(restoresCanceled bool) {
 		"skip": []map[string]string{{"column": "Status", "value": "paid"}}, "cancel_missing": true, "restore_canceled": restoresCanceled,
 	})
 
-	response := must[*http.Response](o.t)(http.Post("http://"+o.p.HTTP+"/api/import", "application/json", bytes.NewReader(request)))
+	response, err := http.Post("http://"+o.p.HTTP+"/api/import", "application/json", bytes.NewReader(request))
+	if err != nil {
+		o.t.Fatal(err)
+	}
 	defer response.Body.Close()
 
 	if body := must[[]byte](o.t)(io.ReadAll(response.Body)); !bytes.HasSuffix(body, []byte(`"ended":true}`+"\n")) {

@@ -69,7 +69,6 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.Run](): job + `title task_aliases data_from source scheduled_for status attempt priority pool manual backfill function_version retry_of try draft rule called_by trace
 			called waiting has_steps file_count executor started_date finished_date lateness_ms retry_at canceled_by sandbox stopped held progress cold_start history_since
 			handled_by handles omitted successor outcome first_run rerun_warning chord latest_rerun resolved_by resolved_date`,
-		reflect.TypeFor[api.Rerun]():           "run status",
 		reflect.TypeFor[api.WorkOutcome]():     "status run",
 		reflect.TypeFor[eventlog.JobFailure](): "run function attempts first_scheduled_for",
 
@@ -96,6 +95,7 @@ func harmlessInFailures() map[reflect.Type]string {
 		reflect.TypeFor[api.Failure]():         "run function automation count first last has_steps rerunning chord triggers resolved_by resolved_date",
 		reflect.TypeFor[api.ResolvedFailure](): "run function automation hook rule resolved_by resolved_date",
 		reflect.TypeFor[api.FailedRule]():      "rule count last",
+		reflect.TypeFor[api.Rerun]():           "run status",
 	}
 }
 

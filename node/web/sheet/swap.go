@@ -52,11 +52,11 @@ func (f *columnForms) observeDate(field string, c cell, line int) {
 func swapped(text string) string {
 	end := min(len(text), len(time.DateOnly))
 
-	day, err := time.Parse("2006-02-01", text[:end])
-	if err != nil {
+	date, err := time.Parse(time.DateOnly, text[:end])
+	if err != nil || date.Day() > int(time.December) {
 		return ""
 	}
-	return day.Format(time.DateOnly) + text[end:]
+	return fmt.Sprintf("%04d-%02d-%02d%s", date.Year(), date.Day(), date.Month(), text[end:])
 }
 
 // timeOf returns the text in which to look for a date and its time of day.
