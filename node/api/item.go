@@ -98,6 +98,13 @@ type ItemsInput struct {
 	StopAtError bool `json:"stop_at_error,omitzero"`
 }
 
+// ItemsReplace is the request of replace_many.
+type ItemsReplace struct {
+	Items []jsontext.Value `json:"items"` // as for create_many
+	// Replaces has the id of a queued item for each of Items, or "" for one that replaces none.
+	Replaces []string `json:"replaces"`
+}
+
 // ItemResult is one of create_many's results: a record or an error.
 type ItemResult struct {
 	*Item

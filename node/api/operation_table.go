@@ -108,6 +108,8 @@ var operations = []Operation{
 		requires("name"),
 	row[ItemsInput, ItemResults]("item.create_many", editor, scoped,
 		"Schedules many items, and returns a record or an error for each."),
+	row[ItemsReplace, ItemResults]("item.replace_many", editor, scoped,
+		"Schedules many items, each in place of a queued one that has not started."),
 	row[Upload, Uploaded]("item.upload", editor, TraitSlow|scoped,
 		"Stores a part of a value that is too large for the data of an item."),
 	row[ItemGet, Item]("item.get", viewer, read|byName|byKey|waits|scoped,

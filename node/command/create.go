@@ -26,6 +26,8 @@ type Create struct {
 
 	// StoresMerge stores the id if an open item with the same key stands for the new one.
 	StoresMerge bool
+	// Replaces is the id of an item that the new one cancels, or "". If that has begun, the new one is refused.
+	Replaces string
 }
 
 // Target implements Command.

@@ -105,6 +105,9 @@ func (c Create) item(state *projection.State, created eventlog.Event, item *item
 		was.followRename(state, item)
 		return c.differences(was, open.Live.CreatedBy, item.askedAt(open.Created), c.User)
 	}}
+	if c.Replaces != "" {
+		return c.replacement(state, created, next)
+	}
 	if earlier := next.mergedBefore(state); earlier != nil {
 		return nil, &ExistingError{ID: earlier.ID}
 	}
@@ -120,6 +123,31 @@ func (c Create) item(state *projection.State, created eventlog.Event, item *item
 	created.Data.(*eventlog.ItemCreated).Key = key
 	created.Data.(*eventlog.ItemCreated).Trace = c.Trace
 	return append(events, created), nil
+}
+
+// replacement creates an item in place of Create.Replaces.
+func (c Create) replacement(state *projection.State, created eventlog.Event, next keyed) ([]eventlog.Event, error) {
+	old := state.Job(c.Replaces)
+	switch {
+	case old == nil || old.Kind != projection.KindItem:
+		return nil, api.InField(noJob(state, eventlog.EntityItem, c.Replaces), "replaces")
+	case old.Status != projection.Queued || old.FirstClaimed != 0:
+		return nil, api.Errorf(api.IllegalTransition, "replaces", "%s has started or is canceled, so it cannot be replaced: create a new item if you need one", old.ID)
+	}
+
+	next.replaces = old.ID
+
+	events, key, err := c.freeKey(state, next)
+	if existing, ok := errors.AsType[*ExistingError](err); ok {
+		return nil, api.Errorf(api.AlreadyExists, "key", "%s has the key %s: choose another key", existing.ID, show(next.key))
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	created.Data.(*eventlog.ItemCreated).Key = key
+	created.Data.(*eventlog.ItemCreated).Trace = c.Trace
+	return append(events, c.cancelEvent(old, reasonReplacedBy+c.ID), created), nil
 }
 
 func (i *itemDraft) resolve(who runner, state *projection.State, old draft) error {

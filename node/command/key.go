@@ -50,6 +50,7 @@ type keyed struct {
 	id, key     string
 	again       eventlog.Again
 	scheduledBy string // the run whose code asks for it
+	replaces    string // an item whose cancel frees its key anyway
 	// differs names the fields in which the open job differs. It is only called for a job of the same entity.
 	differs func(open *projection.Job) []string
 }
@@ -62,6 +63,7 @@ func (by By) freeKey(state *projection.State, next keyed) (events []eventlog.Eve
 	passesOn := slices.ContainsFunc(family, func(job *projection.Job) bool { return job.RunID() == next.scheduledBy })
 	for _, open := range family {
 		switch {
+		case open.ID == next.replaces:
 		case passesOn && open.Status == projection.Processing: // the run that schedules its successor; its predecessor may still run, too
 			stay = append(stay, projection.KeyedJob{Key: open.Key})
 		case next.again != eventlog.AgainReplace:

@@ -31,7 +31,7 @@ func checkScope(state *projection.State, c Command) error {
 		if item, ok := c.record.(*itemDraft); ok && item.Function != (eventlog.Ref{}) {
 			return cmp.Or(
 				c.checkNew(state, item.sendersFunction(state), item.Function, item.Data),
-				c.checkJobs(state, state.Job(c.ID), state.MergedInto(c.ID)),
+				c.checkJobs(state, state.Job(c.ID), state.MergedInto(c.ID), state.Job(c.Replaces)),
 				c.checkJobs(state, state.OpenFamily(item.Key)...),
 			)
 		}

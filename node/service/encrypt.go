@@ -31,6 +31,7 @@ func entranceOf(operation string) (entrance, bool) {
 	e, found := map[string]entrance{
 		"item.create":        {encrypt: (*intake.Intake).Item},
 		"item.create_many":   {encrypt: (*intake.Intake).Item, list: "items"},
+		"item.replace_many":  {encrypt: (*intake.Intake).Item, list: "items"},
 		"item.update":        {encrypt: (*intake.Intake).Item, edits: eventlog.EntityItem},
 		"trigger.create":     {encrypt: (*intake.Intake).Trigger},
 		"trigger.update":     {encrypt: (*intake.Intake).Trigger, edits: eventlog.EntityTrigger},

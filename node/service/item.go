@@ -20,7 +20,7 @@ func (h *items) verbs() map[string]verb {
 	return map[string]verb{
 		"create": h.records.create, "create_many": admitBatch(decoded(h.reader, h.createMany)),
 		"get": decoded(h.reader, h.get), "list": queries(h.reader, h.reader.ListItems), "count": queries(h.reader, h.reader.CountItems),
-		"search": queries(h.reader, h.reader.SearchItems),
+		"replace_many": decoded(h.reader, h.replaceMany), "search": queries(h.reader, h.reader.SearchItems),
 		"update": h.update, "update_many": decoded(h.reader, h.updateMany), "start": changes(h.changer, command.NewStartItem),
 		"cancel": changes(h.changer, command.NewCancelJob), "cancel_many": decoded(h.reader, h.cancelMany),
 	}

@@ -28,10 +28,25 @@ func admitBatch(do verb) verb {
 
 // createMany creates the items of a list: independently, or up to the first refused one.
 func (h *items) createMany(ctx context.Context, r *request, in api.ItemsInput) (any, error) {
-	if len(in.Items) == 0 {
+	return h.storeMany(ctx, r, many{items: in.Items, stopAtError: in.StopAtError})
+}
+
+func (h *items) replaceMany(ctx context.Context, r *request, in api.ItemsReplace) (any, error) {
+	if len(in.Replaces) != len(in.Items) {
+		return nil, api.Errorf(api.Invalid, "replaces", `replaces has %d ids for %d items: give one for each, or ""`, len(in.Replaces), len(in.Items))
+	}
+	return h.storeMany(ctx, r, many{items: in.Items, replaces: in.Replaces})
+}
+
+func (h *items) storeMany(ctx context.Context, r *request, m many) (any, error) {
+	if len(m.items) == 0 {
 		return nil, api.Errorf(api.Invalid, "items", "items is missing: give a list of 1 to %d items", api.ManyMax)
 	}
-	m := many{changer: h.changer, r: r, items: in.Items, results: make([]any, len(in.Items)), stopAtError: in.StopAtError}
+
+	m.changer = h.changer
+	m.r = r
+	m.results = make([]any, len(m.items))
+
 	if err := m.create(ctx); err != nil {
 		return nil, err
 	}
@@ -52,14 +67,15 @@ func (h *items) createMany(ctx context.Context, r *request, in api.ItemsInput) (
 	return m.answer()
 }
 
-// many is the state of a create_many.
+// many is the state of a create_many or a replace_many.
 type many struct {
 	changer  *changer
 	r        *request
 	items    []jsontext.Value
-	results  []any // by place: a record, or an error; nil until it is settled
-	existing []int // places of items that existed already
-	repeats  bool  // some of the results are of items that an earlier request has created
+	replaces []string // by place; nil in a create_many
+	results  []any    // by place: a record, or an error; nil until it is settled
+	existing []int    // places of items that existed already
+	repeats  bool     // some of the results are of items that an earlier request has created
 
 	stopAtError bool
 }
@@ -106,6 +122,9 @@ func (m *many) commands() (commands []command.Command, places []int) {
 		if err = cmp.Or(m.r.refusals[place], err); err != nil {
 			m.refuse(place, err)
 			continue
+		}
+		if m.replaces != nil {
+			c.Replaces = m.replaces[place]
 		}
 		commands, places = append(commands, c), append(places, place)
 	}

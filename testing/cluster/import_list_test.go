@@ -14,11 +14,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/setting"
+	"github.com/belfryhq/belfry/testing/wait"
 )
 
 // office imports a sheet of appointments. Its function writes each address to the file journal.
@@ -213,6 +215,54 @@ func TestAListTakesOverTheRowsOfTheLastRelease(t *testing.T) {
 
 	o.run(0, o.command(ann, "2,bo,2099-03-22 09:00,open", cy)+asList, "stored 0 items, 2 changed, 1 already run")
 	o.hasQueued("bo 22", "cy 03")
+}
+
+func TestAListRepeatsNothingThatCameBeforeIt(t *testing.T) {
+	o := newOffice(t)
+	due := time.Now().UTC().Format("2006-01-02 15:04")
+
+	o.run(0, o.command("1,ann,"+due+",open", bob, cy))
+	wait.Until(t, "the first row has run", func() bool { return o.read("journal") != "" })
+	o.cancel("bob 02")
+
+	// A script without a list doubles a corrected row, and the list then finds the double.
+	moved := "3,cy,2099-03-13 09:00,open"
+	o.run(0, o.command("1,ann,"+due+",open", bob, moved), "their earlier items still run")
+	o.run(0, o.command("1,ann,"+due+",open", bob, moved)+asList, "add --cancel-missing")
+	o.run(0, o.command("1,ann,"+due+",open", bob, moved)+asList+" --cancel-missing", "1 missing and canceled")
+
+	corrected := o.command("1,anne,"+due+",open", "2,bob,2099-03-12 09:00,open", moved) + asList
+	for range 2 {
+		o.run(2, corrected, "2 of the new rows resemble")
+		o.run(0, corrected+" --new-rows corrections", "stored 0 items, 1 stored before, 1 already run, 1 canceled before")
+	}
+
+	// A corrected identity looks like a new row too.
+	o.run(2, o.command("4,cy,2099-03-14 09:00,open")+asList, "1 of the new rows resemble")
+	o.hasQueued("cy 13")
+}
+
+func TestAReplacementLosesNothing(t *testing.T) {
+	o := newOffice(t)
+	const keyed = asList + " --key to/{{Email}}"
+
+	o.run(0, o.command(ann, bob)+keyed)
+	o.run(0, "item update "+o.queued()["ann 01"].ID+" --priority 5 --retry 4 --start-within 1h")
+
+	o.run(1, o.command("1,ann,2099-03-11 09:00,open", "2,ann,2099-03-02 09:00,open")+keyed, "1 changed, 1 refused")
+	o.run(1, o.command("1,ann,2099-03-11 09:00,open", bob)+keyed+" --set running_user=nosuch", "2 refused")
+	o.run(1, o.command("1,bob,2099-03-22 09:00,open")+" --list other --identify ID --key to/{{Email}} --new-rows additions", "1 refused")
+	o.hasQueued("ann 11", "bob 02")
+
+	if item := o.queued()["ann 11"]; item.Priority != 5 || item.Retry == nil || item.Retry.MaxAttempts != 4 || item.StartWithin == 0 {
+		t.Errorf("the new item has lost the settings of the old one: %s", api.JSON(item))
+	}
+
+	// An item may start between the comparison and its replacement.
+	started := o.queued()["bob 02"].ID
+	o.runNow("bob 02")
+	o.run(0, `api item.replace_many {"items":[{"name":"x","function":"remind","after":"1d"}],"replaces":["`+started+`"]}`, "illegal_transition")
+	o.hasQueued("ann 11")
 }
 
 // appointment is a row of a sheet, and what has become of its reminder.

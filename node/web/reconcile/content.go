@@ -123,7 +123,7 @@ func differentArguments(item *api.Item, row content) (changes []Change) {
 
 	for field, value := range from {
 		if to[field] != value {
-			isHidden := to[field] != "" && len(item.Masked) > 0 && strings.Contains(value, encrypted.Masked)
+			isHidden := to[field] != "" && isMasked(item, value)
 			changes = append(changes, Change{Field: field, From: value, To: to[field], IsHidden: isHidden})
 		}
 	}
@@ -135,6 +135,10 @@ func differentArguments(item *api.Item, row content) (changes []Change) {
 
 	slices.SortFunc(changes, func(a, b Change) int { return cmp.Compare(a.Field, b.Field) })
 	return changes
+}
+
+func isMasked(item *api.Item, value string) bool {
+	return len(item.Masked) > 0 && strings.Contains(value, encrypted.Masked)
 }
 
 // fingerprint is the same for equal due times with equal data.

@@ -1,6 +1,7 @@
 package reconcile
 
 import (
+	"cmp"
 	"context"
 	"encoding/json/jsontext"
 	"encoding/json/v2"
@@ -41,16 +42,25 @@ type created struct {
 	Existing []int            `json:"existing"`
 }
 
-func send(ctx context.Context, c *client.Client, rows []*Result) error {
-	items := make([]jsontext.Value, len(rows))
-	for n, r := range rows {
-		items[n] = r.Item
+// request replaces only if it must, since a token may allow only item.create_many.
+func request(ctx context.Context, c *client.Client, rows []*Result) (created, error) {
+	var in api.ItemsReplace
+	for _, r := range rows {
+		in.Items = append(in.Items, r.Item)
+		in.Replaces = append(in.Replaces, r.replaces())
 	}
 
-	response, err := client.Call[created](ctx, c, "item.create_many", api.ItemsInput{Items: items})
+	if cmp.Or(in.Replaces...) == "" {
+		return client.Call[created](ctx, c, "item.create_many", api.ItemsInput{Items: in.Items})
+	}
+	return client.Call[created](ctx, c, "item.replace_many", in)
+}
+
+func send(ctx context.Context, c *client.Client, rows []*Result) error {
+	response, err := request(ctx, c, rows)
 	switch {
 	case api.Is(err, api.TooLarge) && len(rows) == 1:
-		rows[0].refuse(api.Errorf(api.TooLarge, "", "the item has %d bytes, and its data may have %d: store it elsewhere and pass a reference", len(items[0]), api.DataBytesMax))
+		rows[0].refuse(api.Errorf(api.TooLarge, "", "the item has %d bytes, and its data may have %d: store it elsewhere and pass a reference", len(rows[0].Item), api.DataBytesMax))
 		return nil
 	case api.Is(err, api.Timeout):
 		return errors.New("no response in time") // the API's text is about single requests

@@ -11,10 +11,9 @@ import (
 
 // An import knows its own cancels by these reasons, so they are stored data: never reword them.
 const (
-	reasonReplaced = "an import has replaced it"
-	reasonMissing  = "the imported sheet no longer has it"
-	// reasonReplacedByKey is followed by an id. Belfry writes it for again = replace.
-	reasonReplacedByKey = "replaced by "
+	reasonMissing = "the imported sheet no longer has it"
+	// reasonReplaced is followed by an id. Belfry writes it for item.replace_many, and for again = replace.
+	reasonReplaced = "replaced by "
 )
 
 func hasBegun(item *api.Item) bool {
@@ -26,7 +25,7 @@ func isWaiting(item *api.Item) bool { return item.Status == api.Queued && !hasBe
 // isWithdrawn reports whether an import has canceled the item. Its row is new again, whereas a person's cancel lasts.
 func isWithdrawn(item *api.Item) bool {
 	reason := item.CancelReason
-	return !hasBegun(item) && (reason == reasonReplaced || reason == reasonMissing || strings.HasPrefix(reason, reasonReplacedByKey))
+	return !hasBegun(item) && (reason == reasonMissing || strings.HasPrefix(reason, reasonReplaced))
 }
 
 func isInAList(item *api.Item) bool {

@@ -14,6 +14,7 @@ import (
 	"github.com/belfryhq/belfry/node/api/rowid"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/node/web/sheet"
+	"github.com/belfryhq/belfry/projection"
 )
 
 // matcher finds the item that stands for each row. An item stands for at most one.
@@ -24,6 +25,8 @@ type matcher struct {
 	file   *sheet.File
 	rows   []Row
 	notes  []string
+
+	cancelsMissing bool
 
 	items map[string]*api.Item // all that were read, by id
 	taken map[*api.Item]bool
@@ -125,14 +128,15 @@ func (m *matcher) findInList(ctx context.Context) error {
 	return nil
 }
 
-// findByID finds the items that have the id of a row's content, or the id that the row names.
+// findByID finds the items that have the id of a row's content, or the id that the row names. For a row that its list has,
+// such an item tells of an import without the list, which may have left doubles.
 func (m *matcher) findByID(ctx context.Context) error {
 	var ids []string
 	for _, row := range m.rows {
-		if row.Stored == nil && strings.HasPrefix(row.content.ID, eventlog.PrefixItem) {
+		if strings.HasPrefix(row.content.ID, eventlog.PrefixItem) {
 			ids = append(ids, row.content.ID)
 		}
-		if row.Stored == nil && row.FormerID != "" {
+		if row.FormerID != "" {
 			ids = append(ids, row.FormerID)
 		}
 	}
@@ -153,7 +157,7 @@ func (m *matcher) findByID(ctx context.Context) error {
 		item := cmp.Or(m.items[row.content.ID], m.items[row.FormerID])
 
 		switch {
-		case item == nil, m.taken[item], row.Stored != nil, row.State == Superseded:
+		case item == nil, m.taken[item], row.State == Superseded:
 		case !row.DerivedID: // Belfry compares it, and refuses other content
 			m.taken[item] = true
 			if len(differences(item, row.content, m.file.Sets)) == 0 {
@@ -161,7 +165,7 @@ func (m *matcher) findByID(ctx context.Context) error {
 			}
 		default:
 			m.batches[item.Batch] = true
-			if !isWithdrawn(item) {
+			if row.Stored == nil && !isWithdrawn(item) {
 				m.take(row, item)
 				row.isSame = true
 			}
@@ -211,10 +215,37 @@ func (m *matcher) giveID(row *Row) {
 	if id != row.content.ID {
 		row.Set("id", id)
 	}
+}
 
-	if row.State == Unchanged && row.content.due == 0 { // its delay must not begin again
-		row.Set("after", "")
-		row.Set(dueField, row.Stored.RunDateTime.String())
+// inherit gives a row's new item what its old one has, and the sheet does not set.
+func (m *matcher) inherit(row *Row) {
+	old := row.Stored
+	inherits := func(field string, value any, isSet bool) {
+		if isSet && !m.file.Sets(field) && !row.Has(field) {
+			row.Set(field, value)
+		}
+	}
+
+	inherits("key", old.Key, old.Key != "" && row.replaces() != "" && projection.FamilyOf(old.Key) == old.Key)
+	inherits("description", old.Description, old.Description != "")
+	inherits("priority", old.Priority, old.Priority != 0)
+	inherits("retry", old.Retry, old.Retry != nil)
+	inherits("start_within", old.StartWithin, old.StartWithin != 0)
+
+	if !slices.ContainsFunc(row.Changes, func(c Change) bool { return c.Field == "function" }) {
+		inherits("pool", old.Pool, old.Pool != "")
+		inherits("timeout", old.Timeout, old.Timeout != 0)
+	}
+
+	mayBeEqual := !slices.ContainsFunc(row.Changes, func(c Change) bool { return !c.IsHidden })
+	if mayBeEqual && row.content.due == 0 && row.replaces() != "" { // its delay must not begin again
+		row.Set("after", nil)
+		row.Set(dueField, old.RunDateTime)
+	}
+
+	// Only a maintainer may choose another user, so the preview shows this change.
+	if !row.Has("running_user") && old.RunningUser.ID != m.in.User {
+		row.Changes = append(row.Changes, Change{Field: "running_user", From: old.RunningUser.ID, To: m.in.User})
 	}
 }
 

@@ -23,7 +23,7 @@ func (m *matcher) findByContent(ctx context.Context) error {
 		row := &m.rows[n]
 		target := row.content.target()
 
-		isSettled := row.Identity != "" && row.Stored != nil && !row.isSame
+		isSettled := row.Identity != "" && row.Stored != nil && !row.isSame && len(m.batches) == 0
 		if isSettled || !row.DerivedID || !row.isReadable() || row.State == Superseded || target.IDOrName == "" {
 			continue
 		}
@@ -51,7 +51,7 @@ func (m *matcher) findByContent(ctx context.Context) error {
 func (m *matcher) readNeighbours(ctx context.Context, target api.RefInput, rows []*Row) ([]*api.Item, error) {
 	since := eventlog.TimeOf(m.now.Std().Add(-2 * sheet.OverdueMax))
 	for _, row := range rows {
-		if row.needsItem() && row.Refusal == nil && row.content.due != 0 {
+		if row.needsItem() && row.content.due != 0 {
 			since = min(since, row.content.due)
 		}
 	}
@@ -99,7 +99,9 @@ func (m *matcher) offer(row *Row, item *api.Item) {
 func (m *matcher) findByKey(rows []*Row, neighbours []*api.Item) {
 	byKey := map[string][]*api.Item{}
 	for _, item := range neighbours {
-		byKey[item.Key] = append(byKey[item.Key], item)
+		if !m.isInOtherList(item) {
+			byKey[item.Key] = append(byKey[item.Key], item)
+		}
 	}
 
 	for _, row := range rows {
@@ -120,12 +122,11 @@ func (m *matcher) findByKey(rows []*Row, neighbours []*api.Item) {
 	}
 }
 
-// findTwins finds the items that equal their rows. A row may have gained a key.
+// findTwins finds the imported items that equal their rows. A row may have gained a key.
 func (m *matcher) findTwins(rows []*Row, neighbours []*api.Item) {
 	twins := map[string][]*api.Item{}
 	for _, item := range neighbours {
-		isInOtherList := m.in.List != "" && isInAList(item) && !m.isInOwnList(item)
-		if !m.taken[item] && !isInOtherList {
+		if !m.taken[item] && !m.isInOtherList(item) && item.Batch != "" {
 			content := fingerprint(item.RunDateTime, item.Data)
 			twins[content] = append(twins[content], item)
 		}
@@ -146,6 +147,11 @@ func (m *matcher) findTwins(rows []*Row, neighbours []*api.Item) {
 			twins[content] = candidates[1:]
 		}
 	}
+}
+
+// isInOtherList is false if the import names no list, since it may be the same sheet.
+func (m *matcher) isInOtherList(item *api.Item) bool {
+	return m.in.List != "" && isInAList(item) && !m.isInOwnList(item)
 }
 
 func (m *matcher) isTwin(row *Row, item *api.Item) bool {

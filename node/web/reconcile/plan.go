@@ -80,7 +80,8 @@ type Question struct {
 
 // Plan is what an import does.
 type Plan struct {
-	Rows []Row
+	Choices Choices
+	Rows    []Row
 	// Missing are the queued items of earlier imports that the sheet no longer has.
 	Missing []*api.Item
 	// CancelsMissing is false, whatever the choice, while a refused row may be that of such an item.
@@ -97,6 +98,7 @@ func Compare(ctx context.Context, c *client.Client, now time.Time, in sheet.Impo
 	}
 
 	m := newMatcher(c, eventlog.TimeOf(now), in, f)
+	m.cancelsMissing = choices.CancelMissing
 
 	// A token may allow no more than item.create_many. Belfry then still refuses an id that it has.
 	err := m.findItems(ctx)
@@ -104,7 +106,7 @@ func Compare(ctx context.Context, c *client.Client, now time.Time, in sheet.Impo
 		return nil, err
 	}
 
-	p := &Plan{Rows: m.rows, Question: m.question()}
+	p := &Plan{Choices: choices, Rows: m.rows, Question: m.question()}
 	if choices.NewRows == Corrections {
 		m.acceptSimilar()
 	}
@@ -142,6 +144,10 @@ func (m *matcher) decide(row *Row, choices Choices) {
 			return c.IsHidden || c.Field == dueField && rowid.HadDue(row.Stored.ID, row.content.due)
 		})
 		row.Stores = row.Stored.Status.Final() && m.runsAgain(row, choices.RunAgain)
+
+		if len(row.Changes) > 0 && !row.Stored.Status.Final() {
+			m.note("a changed row whose run has begun and not ended stays as it is: to run it with the change, cancel that run or wait for its end")
+		}
 	case row.Stored.Status == api.Canceled:
 		row.State = Canceled
 		row.Stores = choices.RestoreCanceled
@@ -163,6 +169,9 @@ func (m *matcher) decide(row *Row, choices Choices) {
 	row.Refusal = nil
 	if row.Stores {
 		m.giveID(row)
+	}
+	if row.Stores && row.Stored != nil {
+		m.inherit(row)
 	}
 }
 

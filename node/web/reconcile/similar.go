@@ -3,6 +3,7 @@ package reconcile
 import (
 	"cmp"
 	"encoding/json/jsontext"
+	"maps"
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -60,6 +61,8 @@ func (c candidates) add(item *api.Item) {
 	c.inBatch[item.Batch]++
 
 	c.traits[item] = traitsOf(item.RunDateTime, item.Name, item.Data)
+	maps.DeleteFunc(c.traits[item], func(_, value string) bool { return isMasked(item, value) })
+
 	for field, value := range c.traits[item] {
 		c.sharing[trait{field, value}] = append(c.sharing[trait{field, value}], item)
 	}
@@ -75,10 +78,9 @@ func (m *matcher) findSimilar(rows []*Row, neighbours []*api.Item) {
 	others := candidates{traits: map[*api.Item]traits{}, sharing: map[trait][]*api.Item{}, inBatch: map[string]int{}, rows: len(rows)}
 
 	for _, item := range neighbours {
-		if m.taken[item] || m.isInOwnList(item) { // the list shows such an item as missing
-			continue
+		if m.mayBeCorrected(item) {
+			others.add(item)
 		}
-		others.add(item)
 	}
 
 	type pair struct {
@@ -140,23 +142,28 @@ func (m *matcher) mostSimilar(row *Row, others candidates) (best *api.Item, equa
 	return best, equal
 }
 
+// mayBeCorrected is false for the items that a new row cannot double: those that the import cancels anyway, and those of
+// another list beside an established one, such as a second reminder for the same people.
+func (m *matcher) mayBeCorrected(item *api.Item) bool {
+	isCanceledAnyway := m.cancelsMissing && m.isInOwnList(item) && isWaiting(item)
+	isOfOtherList := m.isInOtherList(item) && len(m.versions) > 0
+	return !m.taken[item] && !isCanceledAnyway && !isOfOtherList
+}
+
 func (m *matcher) resembles(row *Row, item *api.Item, l likeness, others candidates) bool {
+	hasOnlyDue := l.hasEqualDue && l.equal == 1 && l.different > 0
+
 	switch {
 	case row.content.Key != "" && item.Key != "" && row.content.Key != item.Key:
 		return false
-	case m.batches[item.Batch]: // it came with other rows of this sheet
-		return true
-	case item.Status == api.Canceled:
+	case hasBegun(item) && !l.hasEqualDue && !m.batches[item.Batch]: // people return, and get another reminder
 		return false
-	case l.hasEqualDue && l.different == 0: // of another user or another list, or the function has gained a parameter
+	case m.batches[item.Batch], m.isInOwnList(item): // it was a row of this sheet
 		return true
+	case hasOnlyDue: // a large batch is another sheet, which may well have the same times
+		return item.Batch != "" && l.different == 1 && (hasBegun(item) || others.inBatch[item.Batch] <= others.rows)
 	}
-
-	// The sheet was imported before, and the row may have come later than the others. But a large batch is another sheet,
-	// which may well have the same times.
-	isImported := len(m.batches) > 0 && item.Batch != "" && item.CreatedBy == m.in.User && !isInAList(item)
-	hasOnlyDue := l.hasEqualDue && l.equal == 1
-	return isImported && l.equal >= l.different && (!hasOnlyDue || others.inBatch[item.Batch] <= others.rows)
+	return l.equal >= l.different
 }
 
 // question returns Plan.Question.

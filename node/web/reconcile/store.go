@@ -5,9 +5,9 @@ import (
 	"encoding/json/jsontext"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
-	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 )
@@ -95,7 +95,7 @@ func (p *Plan) Store(ctx context.Context, c *client.Client, report func([]Result
 	var first, last error
 	failedParts := 0
 
-	for _, part := range api.Parts(p.Rows, func(row Row) int { return len(row.Item) }) {
+	for _, part := range api.Parts(p.Rows, func(row Row) int { return len(row.Item) + len(row.replaces()) + len(`"",`) }) {
 		if ctx.Err() != nil {
 			return tally, context.Cause(ctx)
 		}
@@ -154,7 +154,7 @@ func (p *Plan) cancelMissing(ctx context.Context, c *client.Client, tally *Tally
 	}
 
 	for part := range slices.Chunk(p.Missing, api.ManyMax) {
-		after, err := cancel(ctx, c, part, reasonMissing)
+		after, err := cancel(ctx, c, part)
 		if err != nil {
 			return err
 		}
@@ -169,62 +169,52 @@ func (p *Plan) cancelMissing(ctx context.Context, c *client.Client, tally *Tally
 	return nil
 }
 
-// storePart cancels an item before it creates the one that replaces it. So a row never has two, and an item that has begun
-// in the meantime stays the only one.
+// storePart stores the rows that need an item. One whose old item has changed since the comparison gets that item's state.
 func storePart(ctx context.Context, c *client.Client, results []Result) error {
-	var replaced []*api.Item
-	for _, r := range results {
-		if r.cancelsItsItem() {
-			replaced = append(replaced, r.Stored)
-		}
-	}
-
-	if len(replaced) > 0 {
-		ctx = context.WithoutCancel(ctx) // an interrupt must not leave the rows without items
-
-		after, err := cancel(ctx, c, replaced, reasonReplaced)
-		if err != nil {
-			return err
-		}
-
-		for n := range results {
-			if r := &results[n]; r.cancelsItsItem() {
-				r.follow(after[r.Stored.ID])
-			}
-		}
-	}
-
 	var storing []*Result
 	for n := range results {
 		if results[n].Stores {
 			storing = append(storing, &results[n])
 		}
 	}
-	return create(ctx, c, storing)
+
+	if err := create(ctx, c, storing); err != nil {
+		return err
+	}
+
+	late := map[string]*Result{}
+	for n := range results {
+		if r := &results[n]; r.State == Refused && r.Refusal.Field == "replaces" {
+			late[r.Stored.ID] = r
+		}
+	}
+	if len(late) == 0 {
+		return nil
+	}
+
+	found, _ := readByID(ctx, c, slices.Collect(maps.Keys(late))) // otherwise the refusal tells
+	for _, item := range found {
+		if r := late[item.ID]; isWithdrawn(item) {
+			r.Failure = errors.New("another import has changed its item in the meantime")
+		} else {
+			r.keep(item)
+		}
+	}
+	return nil
 }
 
-// cancelsItsItem is false if Belfry replaces the item itself, by its key.
-func (r Result) cancelsItsItem() bool {
-	if !r.Stores || r.Stored == nil || !isWaiting(r.Stored) {
-		return false
+// replaces returns the id of the item that the row's new one cancels, or "".
+func (r Row) replaces() string {
+	if r.Stored == nil || !isWaiting(r.Stored) {
+		return ""
 	}
-	return r.content.Again != eventlog.AgainReplace || r.content.Key != r.Stored.Key
-}
-
-// follow keeps a row from a new item, unless an import has canceled its old one.
-func (r *Result) follow(old *api.Item) {
-	switch {
-	case old == nil || isWaiting(old):
-		r.Stores = false
-		r.Failure = errors.New("its item could not be canceled")
-	case !isWithdrawn(old):
-		r.keep(old)
-	}
+	return r.Stored.ID
 }
 
 // keep says that an item stands for the row which this import has not made.
 func (r *Result) keep(item *api.Item) {
 	r.Stores = false
+	r.Refusal = nil
 	r.Record = item
 
 	switch {
@@ -237,15 +227,15 @@ func (r *Result) keep(item *api.Item) {
 	}
 }
 
-// cancel returns the items as they are afterwards, by id.
-func cancel(ctx context.Context, c *client.Client, items []*api.Item, reason string) (map[string]*api.Item, error) {
+// cancel returns the items as they are afterwards.
+func cancel(ctx context.Context, c *client.Client, items []*api.Item) ([]*api.Item, error) {
 	ids := make([]string, len(items))
 	for n, item := range items {
 		ids[n] = item.ID
 	}
 
 	for {
-		done, err := c.CancelItems(ctx, api.CancelMany{ItemFilter: api.ItemFilter{IDs: ids}, Reason: reason})
+		done, err := c.CancelItems(ctx, api.CancelMany{ItemFilter: api.ItemFilter{IDs: ids}, Reason: reasonMissing})
 		if err != nil {
 			return nil, err
 		}
@@ -254,11 +244,5 @@ func cancel(ctx context.Context, c *client.Client, items []*api.Item, reason str
 		}
 	}
 
-	found, err := readByID(ctx, c, ids)
-
-	after := make(map[string]*api.Item, len(found))
-	for _, item := range found {
-		after[item.ID] = item
-	}
-	return after, err
+	return readByID(ctx, c, ids)
 }

@@ -8,12 +8,15 @@ import (
 // Field returns a field of the item; "" unless it is a string.
 func (r Row) Field(name string) string { return textOf(membersOf(r.Item)[name]) }
 
-// Set changes a field of the item, or removes it if the text is "".
-func (r *Row) Set(name, text string) {
+// Has reports whether the item has a field.
+func (r Row) Has(name string) bool { return membersOf(r.Item)[name] != nil }
+
+// Set changes a field of the item, or removes it if the value is nil.
+func (r *Row) Set(name string, value any) {
 	fields := membersOf(r.Item)
 
-	fields[name] = encode(text)
-	if text == "" {
+	fields[name] = encode(value)
+	if value == nil {
 		delete(fields, name)
 	}
 	r.Item = encode(fields)

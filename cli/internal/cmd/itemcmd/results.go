@@ -180,18 +180,18 @@ func otherCounts(t reconcile.Tally, skipped int) string {
 func noteChoices(term *terminal.Terminal, plan *reconcile.Plan, t reconcile.Tally) {
 	edited := 0
 	for _, row := range plan.Rows {
-		if row.State == reconcile.Ran && !row.Stores && len(row.Changes) > 0 {
+		if row.State == reconcile.Ran && !row.Stores && len(row.Changes) > 0 && row.Stored.Status.Final() {
 			edited++
 		}
 	}
 
 	if edited > 0 {
-		term.Note("%s changed after running: to run those with a new due time again, add --run-again moved", render.Count(edited, "row"))
+		term.Note("%s changed after running: to run them again, add --run-again changed, or --run-again moved for only those with a new due time", render.Count(edited, "row"))
 	}
 	if t.Canceled > 0 {
 		term.Note("to schedule the canceled rows again, add --restore-canceled")
 	}
-	if t.MissingKept > 0 && !plan.CancelsMissing {
+	if t.MissingKept > 0 && !plan.Choices.CancelMissing {
 		term.Note("the file no longer has %s, such as %s: to cancel them, add --cancel-missing", render.Count(t.MissingKept, "queued item"), plan.Missing[0].ID)
 	}
 }

@@ -754,6 +754,18 @@ class ItemOperations:
             items: without `wait`; each succeeds or fails on its own, unless `stop_at_error` is set
             stop_at_error: stores no item after the first refused one, whose error is then the last of the results
         """
+    def replace_many(
+        self, *,
+        items: Sequence[Any],
+        replaces: Sequence[_String],
+        request_id: str | None = ...,
+    ) -> ItemResults:
+        """Schedules many items, each in place of a queued one that has not started.
+
+        Args:
+            items: as for create_many
+            replaces: has the id of a queued item for each of `items`, or "" for one that replaces none
+        """
     def upload(
         self, *,
         function: _String,
@@ -4282,6 +4294,18 @@ class AsyncItemOperations:
         Args:
             items: without `wait`; each succeeds or fails on its own, unless `stop_at_error` is set
             stop_at_error: stores no item after the first refused one, whose error is then the last of the results
+        """
+    async def replace_many(
+        self, *,
+        items: Sequence[Any],
+        replaces: Sequence[_String],
+        request_id: str | None = ...,
+    ) -> ItemResults:
+        """Schedules many items, each in place of a queued one that has not started.
+
+        Args:
+            items: as for create_many
+            replaces: has the id of a queued item for each of `items`, or "" for one that replaces none
         """
     async def upload(
         self, *,
