@@ -100,7 +100,8 @@ func (o office) importAsWebUI(restoresCanceled bool) {
 	o.t.Helper()
 	request := api.JSON(map[string]any{
 		"file": []byte(o.read("sheet.csv")), "function": "remind", "name": "remind", "list": "Visits", "identity": []string{"ID"},
-		"skip": []map[string]string{{"column": "Status", "value": "paid"}}, "cancel_missing": true, "restore_canceled": restoresCanceled,
+		"skip": []map[string]string{{"column": "Status", "value": "paid"}}, "new_rows": "additions",
+		"cancel_missing": true, "restore_canceled": restoresCanceled,
 	})
 
 	response, err := http.Post("http://"+o.p.HTTP+"/api/import", "application/json", bytes.NewReader(request))
@@ -310,7 +311,7 @@ func TestTheQueuedItemsEqualASheetThatIsEditedAtRandom(t *testing.T) {
 			}
 		}
 
-		command := o.command(rows...) + asList + " --skip Status=paid --cancel-missing"
+		command := o.command(rows...) + asList + " --skip Status=paid --cancel-missing --new-rows additions"
 		restores := random.IntN(3) == 0
 
 		if random.IntN(2) == 0 {

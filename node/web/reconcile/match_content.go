@@ -76,9 +76,19 @@ func (m *matcher) readNeighbours(ctx context.Context, target api.RefInput, rows 
 		}
 	}
 
-	rank := map[api.Status]int{api.Completed: 1, api.Failed: 1, api.Canceled: 2}
-	slices.SortFunc(neighbours, func(a, b *api.Item) int { return cmp.Or(cmp.Compare(rank[a.Status], rank[b.Status]), bySoonest(a, b)) })
+	slices.SortFunc(neighbours, func(a, b *api.Item) int { return cmp.Or(cmp.Compare(rankOf(a), rankOf(b)), bySoonest(a, b)) })
 	return neighbours, nil
+}
+
+// rankOf is lowest for the item that a row would double: an unfinished one, and then one that has run.
+func rankOf(item *api.Item) int {
+	switch {
+	case item == nil, item.Status == api.Canceled:
+		return 2
+	case item.Status.Final():
+		return 1
+	}
+	return 0
 }
 
 // needsItem is also true if the item is canceled, since another may have restored the row.

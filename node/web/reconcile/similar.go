@@ -124,14 +124,18 @@ func (m *matcher) mostSimilar(row *Row, others candidates) (best *api.Item, equa
 		}
 
 		for _, item := range items {
-			switch l := own.compare(others.traits[item]); {
-			case item == best, l.equal < equal, !m.resembles(row, item, l, others):
-			case l.equal == equal:
-				isTied = true
-			default:
+			l := own.compare(others.traits[item])
+			if item == best || !m.resembles(row, item, l, others) {
+				continue
+			}
+
+			switch order := cmp.Or(cmp.Compare(l.equal, equal), cmp.Compare(rankOf(best), rankOf(item))); {
+			case order > 0:
 				best = item
 				equal = l.equal
 				isTied = false
+			case order == 0 && l.different > 0: // any of several equal items will do
+				isTied = true
 			}
 		}
 	}
@@ -158,9 +162,9 @@ func (m *matcher) resembles(row *Row, item *api.Item, l likeness, others candida
 		return false
 	case hasBegun(item) && !l.hasEqualDue && !m.batches[item.Batch]: // people return, and get another reminder
 		return false
-	case m.batches[item.Batch], m.isInOwnList(item): // it was a row of this sheet
+	case m.batches[item.Batch]: // it came with other rows of this sheet
 		return true
-	case hasOnlyDue: // a large batch is another sheet, which may well have the same times
+	case hasOnlyDue && !m.isInOwnList(item): // a large batch is another sheet, which may well have the same times
 		return item.Batch != "" && l.different == 1 && (hasBegun(item) || others.inBatch[item.Batch] <= others.rows)
 	}
 	return l.equal >= l.different
