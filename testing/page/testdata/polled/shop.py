@@ -5,8 +5,9 @@ from pathlib import Path
 from celery import Celery, chord
 
 HERE = Path(__file__).parent
+BACKEND = "db+sqlite:///%s?timeout=120" % (HERE / "results.db")
 
-app = Celery("shop", broker=(HERE / "broker").read_text(), backend="db+sqlite:///%s?timeout=120" % (HERE / "results.db"))
+app = Celery("shop", broker=(HERE / "broker").read_text(), backend=BACKEND)
 app.conf.result_chord_retry_interval = 0.2
 
 
