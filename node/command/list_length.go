@@ -26,7 +26,7 @@ func listLimitOf(request any) listLimit {
 		return listLimit{"functions", api.LimitFunctionsMax, api.Invalid, "these are %d functions: give at most %d"}
 	case *api.Deploy:
 		return listLimit{"changes", api.DeployChangesMax, api.TooLarge, "%d changes are more than %d: deploy them in parts"}
-	case *api.ItemsInput:
+	case *api.ItemsInput, *api.ItemsReplace:
 		return listLimit{"items", api.ManyMax, api.TooLarge, "%d items are more than %d: send them in parts"}
 	case *api.Messages:
 		return listLimit{"messages", api.ManyMax, api.TooLarge, "%d messages are more than %d: send them in parts"}

@@ -13,7 +13,7 @@ func TestEveryBulkChangeRefusesEveryEmptyFilter(t *testing.T) {
 	requests := map[string][]string{}
 	for _, operation := range api.Operations() {
 		verb := operation.Verb()
-		if operation.Has(api.TraitBulk) || strings.HasSuffix(verb, "_many") && verb != "create_many" && verb != "send_many" {
+		if operation.Has(api.TraitBulk) || strings.HasSuffix(verb, "_many") && !slices.Contains([]string{"create_many", "replace_many", "send_many"}, verb) {
 			requests[operation.Name] = requestFields(operation)
 		}
 	}

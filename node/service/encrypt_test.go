@@ -72,6 +72,7 @@ func TestEachRequestEncryptsItsData(t *testing.T) {
 	withSecretStory(t, func(s *secretStory) {
 		s.tell(`item.create {"name":"for KEY","description":"CODE","function":"reset","after":"1d","data":{"url":"/?k=KEY","code":CODE}} => {"id":"$i","name":"for ***","description":"***","data":{"url":"/?k=***","code":"***"}}
 			item.create_many {"items":[{"name":"a","function":"hello","after":"1d","key":"KEY"},{"name":"b","function":"reset","after":"1d","data":{"code":"CODE"}}]} => {"results":[{"error":{"field":"key"}},{"id":"$j"}]}
+			item.replace_many {"items":[{"name":"c","function":"reset","after":"1d","data":{"code":"CODE"}}],"replaces":[""]} => {"results":[{"data":{"code":"***"}}]}
 			function.run {"id":"reset","data":{"code":"CODE"}} => {"id":"$r"}
 			run.signal {"id":"$r","name":"go","data":["KEY"]}
 			trigger.create {"name":"t","function":"reset","cron_schedule":"0 9 1 1 *","data":{"code":"CODE"}} => {"id":"$t"}

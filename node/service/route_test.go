@@ -59,6 +59,8 @@ var exampleRequests = []exampleRequest{
 	{"", "item.create_many", "m1", `{"items":[{"name":"m",` + inAnHour + `},{"name":"bad"},{"id":"sci_00000000000000000000000002","name":"n",` + inAnHour + `}]}`},
 	{"", "item.create_many", "", `{"items":[{"name":"p",` + inAnHour + `},{"id":"sci_00000000000000000000000001","name":"other",` + inAnHour + `}]}`},
 	{"", "item.create_many", "", `{"items":[]}`},
+	{"", "item.replace_many", "m2", `{"items":[{"name":"q",` + inAnHour + `}],"replaces":["sci_00000000000000000000000002"]}`},
+	{"", "item.replace_many", "m2", `{"items":[{"name":"q",` + inAnHour + `}],"replaces":["sci_00000000000000000000000002"]}`},
 	{"", "item.upload", "", `{"function":"hello"}`},
 	{"", "item.update", "", `{"id":"$i","priority":3}`},
 	{"", "item.update", "", `{"id":"sci_00000000000000000000000009","priority":3}`},

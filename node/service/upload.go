@@ -56,7 +56,7 @@ func (h *runFiles) checkFunction(ctx context.Context, by query.Caller, name stri
 
 // checkingUploads makes an operation that takes the data of new work refuse a large value that is not stored.
 func (h *runFiles) checkingUploads(name string, do verb) verb {
-	takesData := slices.Contains([]string{"item.create", "item.create_many", "item.update", "function.run"}, name)
+	takesData := slices.Contains([]string{"item.create", "item.create_many", "item.replace_many", "item.update", "function.run"}, name)
 	if !takesData || h.keeper == nil {
 		return do
 	}

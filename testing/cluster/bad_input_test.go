@@ -180,6 +180,8 @@ func TestBadInput(t *testing.T) {
 		{"admin.item.create", newItem(`,"priority":1,"id":"` + item.ID + `"`), "already_exists"},
 		{"admin.item.create", newItem(`,"if_revision":1`), "invalid"},
 		{"admin.item.create", newItem(`,"name":"twice"`), "invalid"},
+		{"admin.item.replace_many", `{"items":[{}]}`, "invalid"},
+		{"admin.item.replace_many", `{"items":[` + strings.Repeat(`{},`, 1000) + `{}],"replaces":[` + strings.Repeat(`"",`, 1000) + `""]}`, "too_large"},
 		{"admin.item.create_many", `{}`, "invalid"}, {"admin.item.create_many", `{"items":{}}`, "invalid"},
 		{"admin.item.create_many", `{"items":[` + strings.Repeat(`{},`, 1000) + `{}]}`, "too_large"},
 		{"admin.item.update", `{"id":"sci_0000000000000000","priority":1}`, "not_found"},

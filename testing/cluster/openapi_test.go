@@ -211,6 +211,7 @@ func (c *schemaCaller) changeRecords() {
 
 func (c *schemaCaller) changeMany() {
 	c.call("item.create_many", `{"items":[{"name":"many","key":"m","after":"1d","function":"f"},{"name":"wrong"}]}`)
+	c.call("item.replace_many", `{"items":[{"name":"next","after":"1d","function":"f"}],"replaces":[""]}`)
 	c.call("item.update_many", `{"name":"many","set":{"by":"1h"}}`)
 	c.call("item.cancel", `{"key":"m"}`)
 	c.call("item.create", `{"name":"early","after":"1d","function":"f"}`)

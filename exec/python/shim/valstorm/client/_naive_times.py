@@ -15,7 +15,8 @@ _BOUNDS = ("starts_at", "ends_at")
 
 # The fields that decide when work runs, by their operation.
 _DUE_TIMES = {
-    "item.create": _ITEM, "item.create_many": _ITEM, "item.update": _ITEM, "item.update_many": _ITEM,
+    "item.create": _ITEM, "item.create_many": _ITEM, "item.replace_many": _ITEM,
+    "item.update": _ITEM, "item.update_many": _ITEM,
     "trigger.create": _BOUNDS, "trigger.update": _BOUNDS, "trigger.pause": ("until",), "limit.pause": ("until",),
 }
 
