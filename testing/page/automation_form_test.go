@@ -10,6 +10,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/wait"
 )
 
 const mailCode = `def execute(current_user, to, text, copies=1, belfry_test=False, **kwargs):
@@ -24,6 +25,20 @@ func stepFold(step int) string {
 func (u *user) unfoldStep(step int) {
 	u.t.Helper()
 	u.until(fmt.Sprintf("step %d is unfolded", step), fmt.Sprintf(`(fold => fold && (fold.open = true))(%s)`, stepFold(step)))
+}
+
+// hasErrorAt waits until an element contains an error with a text.
+func (u *user) hasErrorAt(selector, text string) {
+	u.t.Helper()
+	u.until(fmt.Sprintf("%s has the error %q", selector, text),
+		fmt.Sprintf(`!!document.querySelector(%q)?.textContent.includes(%q)`, selector+" .error", text))
+}
+
+// chooseBranch chooses under "Run this step" of the step with an id.
+func (u *user) chooseBranch(id int, words string) {
+	u.t.Helper()
+	u.until(fmt.Sprintf("the step %d offers %q", id, words), fmt.Sprintf(`(list => (option => !!option && user.set(list.name, option.value))(
+		[...list?.options ?? []].find(option => option.text === %q)))(document.querySelector("[name=step-%d-branch]"))`, words, id))
 }
 
 func TestTheFormOfAnAutomationFoldsWhatIsOptional(t *testing.T) {
@@ -117,6 +132,7 @@ func TestADeclinedRequestIsNotCarriedOut(t *testing.T) {
 	u.choose("What it does", "Wait for a signal")
 	u.fill("Signals", "declined, approved")
 	u.fill("How long", "1d")
+	u.fillTime("step-2-when", "1 > 0") // it does not replace the default
 	u.choose("Who may answer", "admin")
 	u.find("control", "Remove admin")
 	u.screenshots("approval")
@@ -139,7 +155,78 @@ func TestADeclinedRequestIsNotCarriedOut(t *testing.T) {
 	u.choose("Run this step", "always")
 	u.click("Save")
 	u.hasFocus("[name=step-1-branch]", "")
-	u.sees(`no step reads the answer to "lead"`)
+	u.sees(`no step reads the answer to "lead", so "declined" and "approved" would do the same: choose an answer under “Run this step”`)
+
+	// The step's own condition applies as well, and the form shows both apart again.
+	u.choose("Run this step", "if “lead” got the signal “approved”")
+	u.fillTime("step-1-when", "data.amount > 0 or data.vip")
+	u.click("Save")
+	u.sees("Last runs", "if “lead” got the signal “approved” and if")
+	if got := must(c.Automations().Get(patient(t), refund.ID))(t).Steps[1].When; got != "steps.lead.result == 'approved' and (data.amount > 0 or data.vip)" {
+		t.Errorf("the step has the condition %q, want the answer and its own", got)
+	}
+	u.click("Change")
+	u.sees("only if data.amount > 0 or data.vip")
+
+	// The branch follows the name of its wait. After other signals, the user must choose again.
+	u.fill("Name of the step", "boss")
+	u.click("Save")
+	u.sees("Last runs", "if “boss” got the signal “approved” and if")
+	u.click("Change")
+	u.fill("Signals", "abgelehnt, genehmigt")
+	u.click("Save")
+	u.hasErrorAt(".field:has([name=step-1-branch])", "Choose after which answer")
+	u.chooseBranch(1, "if “boss” got the signal “genehmigt”")
+
+	// A new step has no default without a known word of consent.
+	u.click("Add a wait")
+	u.fillTime("step-2-name", "rest")
+	u.fillTime("step-2-for", "1d")
+	u.click("Save")
+	u.hasErrorAt(".field:has([name=step-2-branch])", "Choose after which answer")
+	u.chooseBranch(2, "always")
+	u.click("Save")
+	u.sees("Last runs")
+}
+
+// Only large amounts need a second approval. A small one is paid without it, but not after the first one was declined.
+func TestAStepFollowsAnApprovalThatWasNotAsked(t *testing.T) {
+	p, c := startNode(t)
+	createGreets(t, c)
+	refund := createAutomation(t, c, `{"name": "Refund", "steps": [
+		{"name": "lead", "wait": {"signal": ["approved", "declined"]}},
+		{"name": "boss", "when": "steps.lead.result == 'approved' and (data.amount > 1000)", "wait": {"signal": ["approved", "declined"], "by": ["admin"]}}]}`)
+
+	u := visit(t, p, "/automations/"+refund.ID+"?edit=1")
+	u.click("Add a step")
+	u.fillTime("step-2-name", "pay")
+	u.choose("What runs", "greets")
+	u.click("Save")
+	u.hasErrorAt(".field:has([name=step-2-branch])", "Choose after which answer")
+	u.chooseBranch(2, "if “boss” got “approved”, or was not asked")
+	u.click("Save")
+	u.sees("Last runs", "if “boss” got “approved”, or was not asked")
+
+	for answer, want := range map[string]api.Status{"approved": api.Completed, "declined": api.Skipped} {
+		run := must(c.RunAutomation(patient(t), api.Call{ID: refund.ID, Data: []byte(`{"amount": 5}`)}))(t)
+		u.run(chromedp.Navigate("http://" + p.HTTP + "/runs/" + run.ID))
+		u.click("Send “" + answer + "”…")
+		u.click("Send")
+		wait.Until(t, "the run completes", func() bool { return must(c.GetRun(patient(t), run.ID))(t).Status == api.Completed })
+
+		if got := must(c.GetRun(patient(t), run.ID))(t).Steps[2].Status; got != want {
+			t.Errorf("after %q the payment is %s, want %s", answer, got, want)
+		}
+	}
+
+	// The note about a waiting run uses the words of the web UI.
+	run := must(c.RunAutomation(patient(t), api.Call{ID: refund.ID, Data: []byte(`{"amount": 5}`)}))(t)
+	u.run(chromedp.Navigate("http://" + p.HTTP + "/runs/" + run.ID))
+	u.sees("Send “approved”…")
+	u.run(chromedp.Navigate("http://" + p.HTTP + "/automations/" + refund.ID + "?edit=1"))
+	u.fill("Name of the step", "team lead")
+	u.click("Save")
+	u.sees("rerun it and keep the finished steps", "if “boss” got “approved”, or was not asked")
 }
 
 // Somebody fills in the parameters of a step, forgets one and is warned. The link that the step sends leads to the
@@ -177,6 +264,8 @@ func TestAStepOffersTheParametersOfItsFunction(t *testing.T) {
 	u.click("a day before")
 	u.screenshot("form")
 	u.click("Save")
+	u.hasErrorAt(".field:has([name=step-2-branch])", "“cool off” runs after any answer")
+	u.click("Save anyway")
 	u.sees(`the function mail needs "text"`, "{{ data.seconds }}s", "a day before {{ data.due }}")
 	u.screenshot("warning")
 
@@ -185,6 +274,7 @@ func TestAStepOffersTheParametersOfItsFunction(t *testing.T) {
 	u.fill("text", "{{ run.link }}")
 	u.screenshot("form on a phone")
 	u.click("Save")
+	u.click("Save anyway")
 	u.sees("Last runs", "007", "{{ run.link }}", "{{ data.seconds }}s", "from admin")
 	const want = `{"copies":2,"to":"007","text":"{{ run.link }}"}`
 	if got := must(c.Automations().Get(patient(t), refund.ID))(t).Steps[0].Data; string(got) != want {

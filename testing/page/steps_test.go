@@ -118,6 +118,8 @@ func TestMakeAnAutomationAndRunIt(t *testing.T) {
 	u.click("Remove step 5")
 	u.screenshot("form")
 	u.click("Save")
+	u.sees("“c”, “d” run after any answer")
+	u.click("Save anyway")
 	u.sees("changed step “e”: removed")
 	after := must(c.Automations().Get(patient(t), before.ID))(t)
 	if got, want := string(must(json.Marshal(after.Steps))(t)), string(must(json.Marshal(before.Steps[:4]))(t)); got != want {

@@ -1,10 +1,10 @@
 // From the steps of an automation to the fields of its form, and back.
-import { ApiError } from "../api"
+import { ApiError, Question } from "../api"
 import { readRetry, readTarget } from "../fields"
 import { readMembers } from "../json-text"
 import { type Fields, json, readData, tryRead, visible } from "../parts"
 import type { Parameter, Step } from "../records"
-import { defaultBranch, type SignalWait } from "./automation-branches"
+import { always, branchOf, ignoresAnswer, isEnclosable, joinCondition, lastQuestion, type Link, splitCondition } from "./automation-branches"
 
 /** What a step does. The waits are named as the fields of its wait. */
 export const doings = { run: "Run a function", for: "Wait for some time", until: "Wait until a time", signal: "Wait for a signal" }
@@ -13,8 +13,10 @@ export const doings = { run: "Run a function", for: "Wait for some time", until:
 export interface StepDraft {
   /** It stays the same when the step moves. */
   id: number
-  /** What was typed, also for what the step no longer does. It has no when while the step follows the default. */
+  /** What was typed, also for what the step no longer does. It has no branch while the step follows the default. */
   fields: Fields
+  /** The id of the last question before the step when the user chose its branch. */
+  chosenAfter?: number
   /** The step as it is stored, for what the form does not show. */
   stored?: Step
 }
@@ -33,18 +35,32 @@ function approverFields(by: string[] = []) {
   return { by: by.filter(id => !isExpression(id)).join(", "), by_expression: by.filter(isExpression).join(", ") }
 }
 
-export const waitsOf = (steps: StepDraft[]): SignalWait[] =>
-  steps.map(step => ({ name: step.fields.name ?? "", signals: signalsOf(step), hasApprovers: !!(step.fields.by || step.fields.by_expression) }))
+export function linkOf(step: StepDraft): Link {
+  const { name = "", by, by_expression: expressions, branch, when = "" } = step.fields
+  return { id: step.id, name, signals: signalsOf(step), hasApprovers: !!(by || expressions), branch, when: when.trim() }
+}
 
-export const conditionOf = (step: StepDraft, before: StepDraft[]) => step.fields.when ?? defaultBranch(waitsOf(before))
-
-/** A stored step that always runs stays so after its stored waits. It follows a question that somebody puts before it. */
+/** A stored step without a branch stays so after its stored questions. It follows a question that somebody puts before it. */
 export function draftsOfSteps(stored: Step[]): StepDraft[] {
   const drafts = stored.map(draftOfStep)
   for (const [n, { fields }] of drafts.entries()) {
-    if (!fields.when && !defaultBranch(waitsOf(drafts.slice(0, n)))) delete fields.when
+    const before = drafts.slice(0, n).map(linkOf)
+    const { branch, when } = splitCondition(fields.when!, before)
+
+    fields.when = when
+    if (branch !== always || lastQuestion(before)) fields.branch = branch.key
   }
   return drafts
+}
+
+/** Asks before a step is saved that also runs after a refusal, unless the user has just chosen that. */
+export function checkAnswersCount(steps: StepDraft[]): void {
+  const links = steps.map(linkOf)
+  const doubtful = steps.filter((step, n) => step.chosenAfter !== lastQuestion(links.slice(0, n))?.id && ignoresAnswer(links[n]!, links.slice(0, n)))
+  if (!doubtful.length) return
+
+  const names = doubtful.map(step => `“${step.fields.name}”`).join(", "), verb = doubtful.length > 1 ? "run" : "runs"
+  throw new Question(`${names} ${verb} after any answer, also after a refusal. Choose an answer under “Run this step”, or save anyway.`, "Save anyway", nameIn(doubtful[0]!, "branch"))
 }
 
 function draftOfStep(stored: Step, id: number): StepDraft {
@@ -75,9 +91,9 @@ const optionalFields: Record<string, Fields> = {
 /** The names of the fields that the form folds. */
 export const foldedNames = (step: StepDraft) => ["data", "when", ...Object.keys(optionalFields[step.fields.does!] ?? {})].map(name => nameIn(step, name))
 
-/** What is set in the folded fields. showsCondition says that a field outside the fold has the condition. */
-export function foldedWords({ fields }: StepDraft, parameters: Parameter[] | undefined, showsCondition: boolean): string {
-  const leads = { ...(!showsCondition && { when: "only if" }), ...optionalFields[fields.does!] }
+/** What is set in the folded fields. */
+export function foldedWords({ fields }: StepDraft, parameters?: Parameter[]): string {
+  const leads = { when: "only if", ...optionalFields[fields.does!] }
   const settings = Object.entries(leads).filter(([name]) => fields[name]?.trim()).map(([name, lead]) => `${lead} ${fields[name]}`)
 
   const data = fields.does === "run" && dataWords(fields.data ?? "", parameters)
@@ -131,12 +147,20 @@ function readWait(step: StepDraft): object {
   return { ...wait, signal: signalsOf(step), by: readApprovers(step), timeout: fields.patience?.trim() || undefined }
 }
 
+function readCondition(step: StepDraft, before: StepDraft[]): string {
+  const link = linkOf(step), branch = branchOf(link, before.map(linkOf))
+  if (!branch) throw new ApiError("invalid", "Choose after which answer this step runs.", nameIn(step, "branch"))
+  if (branch !== always && !isEnclosable(link.when)) throw new ApiError("invalid", "A “)” has no “(” before it: add that one.", nameIn(step, "when"))
+
+  return joinCondition(branch, link.when)
+}
+
 /** A step as the API takes it. JSON leaves out what is undefined. */
 export function readStep(step: StepDraft, before: StepDraft[]): object {
   const { fields } = step, text = (name: string) => fields[name]?.trim() || undefined
   const common = {
     ...step.stored, function: undefined, automation: undefined, data: undefined, each: undefined, retry: undefined, timeout: undefined, wait: undefined,
-    name: fields.name ?? "", when: conditionOf(step, before).trim() || undefined, continue_on_error: !!fields.continue_on_error,
+    name: fields.name ?? "", when: readCondition(step, before) || undefined, continue_on_error: !!fields.continue_on_error,
   }
   if (fields.does !== "run") return { ...common, wait: readWait(step) }
   const wrong = ["retry", "multiplier"].find(name => !Number.isFinite(Number(fields[name] ?? "")))
@@ -157,8 +181,8 @@ export function atStep(error: ApiError, steps: StepDraft[]): ApiError {
   const [list, place, field = "", within] = error.field.split(/[.[\]]+/), step = list === "steps" ? steps[Number(place)] : undefined
   if (!step) return error
 
-  const isMissingBranch = field === "when" && !step.fields.when
-  if (isMissingBranch) return new ApiError(error.code, error.message, nameIn(step, "branch"))
+  const unread = field === "when" && /no step reads the answer.* would do the same/.exec(error.message)?.[0]
+  if (unread) return new ApiError(error.code, `${unread}: choose an answer under “Run this step”`, nameIn(step, "branch"))
 
   const does = step.fields.does!, shown = does === "run" ? ["function", "data", "each", "retry", "timeout", "when"] : ["when"]
   const name = formFields[`${field}.${within}`] ?? formFields[field] ?? (field === "wait" ? does : shown.includes(field) ? field : "name")

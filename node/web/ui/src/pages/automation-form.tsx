@@ -9,8 +9,8 @@ import { useParameters } from "../parameters"
 import { Field, type Fields, Form, InputField, say, useHeading } from "../parts"
 import { goBack, replace, setQuery } from "../route"
 import { Approvers } from "./automation-approvers"
-import { branchesAfter } from "./automation-branches"
-import { atStep, conditionOf, doings, draftsOfSteps, entriesOf, foldedNames, foldedWords, isOfRequiredData, nameIn, newStep, readStep, type StepDraft, waitsOf } from "./automation-fields"
+import { always, branchesAfter, branchOf, lastQuestion } from "./automation-branches"
+import { atStep, checkAnswersCount, doings, draftsOfSteps, entriesOf, foldedNames, foldedWords, isOfRequiredData, linkOf, nameIn, newStep, readStep, type StepDraft } from "./automation-fields"
 import { keepNote } from "./code-note"
 
 interface Draft { name: string; description: string; steps: StepDraft[] }
@@ -53,9 +53,12 @@ export function AutomationForm({ automation: latest }: { automation?: Automation
     if (automation) setQuery({ edit: "" })
     else goBack("/automations")
   }
-  const send = async () => {
+  const send = async (_: Fields, __: Fields, sure: boolean) => {
     try {
-      const saved = await (automation ? update(changed(read(stored), read(draft))) : ask<Automation>("automation.create", read(draft)))
+      const input = read(draft)
+      if (!sure) checkAnswersCount(steps)
+
+      const saved = await (automation ? update(changed(read(stored), input)) : ask<Automation>("automation.create", input))
       keep(undefined)
       keepNote({ ...saved, version: saved.revision })
       say(`${saved.name} is saved`)
@@ -100,9 +103,7 @@ interface StepProps {
 const untilExamples = ["2030-01-31T09:00:00Z", "a day before {{ data.due }}", "at 9:00 in {{ data.zone }}", "3 days before {{ data.due }} at 9:00 in Europe/Berlin"]
 
 function StepFields({ step, before, targets, error, change, remove, children }: StepProps) {
-  const { stored } = step
-  const when = conditionOf(step, before)
-  const fields: Fields = { ...step.fields, when }
+  const { stored, fields } = step
   const { does } = fields
   const set = (name: string, value: string) => change({ ...step, fields: { ...step.fields, [name]: value } })
   const bind = (name: string) => ({
@@ -120,20 +121,13 @@ function StepFields({ step, before, targets, error, change, remove, children }: 
   const atRequired = useMemo(() => isOfRequiredData(error, step, parameters), [error]) // it stays in place while the user types
   const foldedError = atRequired ? undefined : error
 
-  const branches = branchesAfter(waitsOf(before))
   return <fieldset class="step-fields" aria-label={`Step ${number}`}>
     <div class="head"><h2>Step {number}</h2><span class="grow" /><button type="button" aria-label={`Remove step ${number}`} onClick={remove}>Remove</button></div>
     <div class="pair">
       {input("name", "Name of the step", "")}
       <Field label="What it does" name={nameIn(step, "does")}><select {...bind("does")}><Options of={doings} chosen={does} /></select></Field>
     </div>
-    {branches.size > 0 && <Field label="Run this step" name={nameIn(step, "branch")}>
-      <select name={nameIn(step, "branch")} value={when} onInput={event => set("when", event.currentTarget.value)}>
-        <option value="">always</option>
-        {[...branches].map(([condition, words]) => <option key={condition} value={condition}>{words}</option>)}
-        {when && !branches.has(when) && <option value={when}>if {when}</option>}
-      </select>
-    </Field>}
+    <BranchField step={step} before={before} change={change} />
     {does === "run" && <>
       <Field label="What runs" name={nameIn(step, "function")} error={error}>
         <select {...bind("function")}><TargetOptions targets={targets} chosen={fields.function ?? ""} stored={stored?.function ?? stored?.automation} /></select>
@@ -149,11 +143,11 @@ function StepFields({ step, before, targets, error, change, remove, children }: 
       {input("patience", "For at most", "no limit", "Such as 3d. Then the wait times out, and the run continues.")}
     </div>}
     {does === "signal" && <Approvers name={nameIn(step, "by")} chosen={entriesOf(fields.by)} choose={ids => set("by", ids.join(", "))} hasOthers={!!fields.by_expression} />}
-    <More error={foldedError} names={foldedNames(step)} contents={foldedWords(step, parameters, branches.size > 0)}>
+    <More error={foldedError} names={foldedNames(step)} contents={foldedWords(step, parameters)}>
       {does === "run" && <DataEditor key={fields.function} {...data} name={nameIn(step, "data")} error={foldedError} templates withoutRequired
         hint="Strings may contain expressions, such as {{ data.email }}." />}
       {does === "signal" && input("by_expression", "Approvers from the data", "", <>An expression that gives ids of users, such as <code>{"{{ data.manager }}"}</code>.</>, true)}
-      {input("when", "Only if", "always", <>A condition such as <code>steps.reply.result == 'approved'</code>.</>, true)}
+      {input("when", "Only if", "no condition", <>A condition such as <code>{"data.amount > 0"}</code>. After a wait for a signal, “Run this step” applies as well.</>, true)}
       {does === "run" && <>
         {input("each", "For each of", "once", <>A list such as <code>data.customers</code>. Each run gets its element as <code>item</code>.</>, true)}
         <div class="pair">
@@ -168,6 +162,20 @@ function StepFields({ step, before, targets, error, change, remove, children }: 
       <p class="buttons">{children}</p>
     </More>
   </fieldset>
+}
+
+function BranchField({ step, before, change }: Pick<StepProps, "step" | "before" | "change">) {
+  const link = linkOf(step), links = before.map(linkOf)
+  const branches = branchesAfter(links), chosen = branchOf(link, links, branches)
+  if (chosen && branches.length === 1) return null
+
+  const choose = (branch: string) => change({ ...step, fields: { ...step.fields, branch }, chosenAfter: lastQuestion(links)?.id })
+  return <Field label="Run this step" name={nameIn(step, "branch")}>
+    <select name={nameIn(step, "branch")} value={chosen?.key ?? ""} onInput={event => choose(event.currentTarget.value)}>
+      {!chosen && <option value="">Choose…</option>}
+      {branches.map(branch => <option key={branch.key} value={branch.key}>{branch === always && link.when ? "if " + link.when : branch.words}</option>)}
+    </select>
+  </Field>
 }
 
 const variables = [

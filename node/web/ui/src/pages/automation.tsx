@@ -5,7 +5,8 @@ import { useAnswer } from "../live"
 import { Owner } from "../owner"
 import { Action, askFirst, askToDelete, Change, Empty, ErrorNote, type Fields, Hidden, InputField, readData, RefLink, useHeading } from "../parts"
 import { go, place } from "../route"
-import { branchesAfter } from "./automation-branches"
+import { always, branchOf, type Link } from "./automation-branches"
+import { draftsOfSteps, linkOf } from "./automation-fields"
 import { AutomationForm } from "./automation-form"
 import { CallersWarning } from "./callers"
 import { CodeNote } from "./code-note"
@@ -26,7 +27,7 @@ export function AutomationPage({ id }: { id: string }) {
   if (!a) return <Empty answer={answer} what="such automation" />
   if (form) return <AutomationForm automation={a} />
 
-  const branches = branchesAfter(a.steps.map(step => ({ name: step.name, signals: step.wait?.signal })))
+  const links = draftsOfSteps(a.steps).map(linkOf)
   return <>
     {answer.error?.code === "not_found" && <ErrorNote error={answer.error} />}
     <div class="head">
@@ -39,7 +40,7 @@ export function AutomationPage({ id }: { id: string }) {
     <CodeNote f={{ ...a, version: a.revision }} />
     {a.description && <p>{a.description}</p>}
     <div class="two wide plan">
-      <div class="sheet pad"><h2>Steps</h2><ol>{a.steps.map(step => <li key={step.name}><b>{step.name}</b>: <StepWords step={step} branch={branches.get(step.when ?? "")} /></li>)}</ol>
+      <div class="sheet pad"><h2>Steps</h2><ol>{a.steps.map((step, n) => <li key={step.name}><b>{step.name}</b>: <ConditionWords step={links[n]!} before={links.slice(0, n)} /><StepWords step={step} /></li>)}</ol>
         {a.hidden && <p class="last">Their data, conditions and signals are <Hidden />.</p>}</div>
       <UsedBy f={a} referrers={referrers} />
     </div>
@@ -49,10 +50,14 @@ export function AutomationPage({ id }: { id: string }) {
   </>
 }
 
-function StepWords({ step: { wait, ...step }, branch }: { step: Step; branch?: string }) {
+function ConditionWords({ step, before }: { step: Link; before: Link[] }) {
+  const branch = branchOf(step, before) ?? always
+  return <>{branch !== always && branch.words + (step.when ? " and " : ", ")}{step.when && <>if <code>{step.when}</code>, </>}</>
+}
+
+function StepWords({ step: { wait, ...step } }: { step: Step }) {
   const notes = [step.retry && `If it fails, ${retryWords(step.retry)}.`, step.timeout && `Its timeout is ${step.timeout}.`, step.continue_on_error && "The run continues if this step fails."]
   return <>
-    {step.when && <>{branch ?? <>if <code>{step.when}</code></>}, </>}
     {!wait ? <>run <RefLink to={step.function ?? step.automation} />{step.each && <> for each of <code>{step.each}</code></>}</>
       : wait.signal ? `wait for ${quoted(wait.signal)}${wait.by ? " from " + wait.by.join(" or ") : ""}${wait.timeout ? `, at most ${wait.timeout}` : ""}`
         : wait.until ? <>wait until <code>{wait.until}</code></> : <>wait {wait.for ?? <code>{wait.for_expression}</code>}{wait.timeout && `at most ${wait.timeout}`}</>}

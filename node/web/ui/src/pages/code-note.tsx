@@ -14,7 +14,7 @@ export function withoutSecrets({ note = "", secret_note = "" }: Pick<Saved, "not
 }
 
 export function keepNote(f: Saved): void {
-  const text = withoutSecrets(f)
+  const text = withoutSecrets(f).replace("retry it with keep_steps", "rerun it and keep the finished steps")
   if (text) sessionStorage.setItem(keyOf(f), JSON.stringify({ version: f.version, text } satisfies Note))
 }
 
