@@ -17,9 +17,17 @@ func TestTheFormOfAScheduleShowsItsRuns(t *testing.T) {
 	u.choose("What runs", "greets")
 	u.fill("When", "CRON_TZ=america/new_york 0 9 * * 1-5")
 	u.sees("At 09:00 New York time")
-	u.fill("When", "weekdays after breakfast")
-	u.click("Create")
-	u.until("the field shows the error", `document.querySelector(".when .error")?.textContent.includes("name days and a time")`)
+	for words, advice := range map[string]string{
+		"weekdays after breakfast": "name days and a time",
+		"9am and 5pm on weekdays":  "name days and a time",
+		"1st of the month":         "name days and a time",
+		"5 pm daily except sunday": "name days and a time",
+		"every 45 minutes":         "for this interval, write “@every 45m”",
+	} {
+		u.fill("When", words)
+		u.click("Create")
+		u.hasErrorAt(".when", "“"+words+"”: "+advice)
+	}
 	u.fill("When", "weekdays at 8:30")
 	u.sees("At 08:30 New York time")
 	u.until("the error is gone", `!document.querySelector(".error")`)

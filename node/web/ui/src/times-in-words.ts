@@ -79,7 +79,11 @@ export function cronOf(typed: string): string {
 
 /** The error for words that cronOf has left alone. The node would count them as the fields of an expression. */
 export function errorOfWords(cron: string): ApiError | undefined {
-  if (!/^\s*[a-z]{3}[^*=(]*$/i.test(cron)) return undefined
+  const text = cron.trim(), firstFields = text.split(/\s+/, 2).join(" ") // in an expression, these have no names
+  if (/^@|[*=(]/.test(text) || !/[a-z]{2}|:/i.test(firstFields)) return undefined
 
-  return new ApiError("invalid", `Belfry cannot read “${cron.trim()}”: name days and a time, as in “every Friday at noon”, or use the choices.`, "cron_schedule")
+  const [, count, unit] = /^(?:every\s+)?([1-9]\d*)\s*(s(?:ec(?:ond)?s?)?|m(?:in(?:ute)?s?)?|h(?:ours?)?|d(?:ays?)?)$/.exec(text.toLowerCase()) ?? []
+  const advice = unit ? `for this interval, write “@every ${count}${unit[0]}”` : "name days and a time, as in “every Friday at noon”, or use the choices"
+
+  return new ApiError("invalid", `Belfry cannot read “${text}”: ${advice}.`, "cron_schedule")
 }

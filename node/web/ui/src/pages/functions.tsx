@@ -5,7 +5,7 @@ import { focusOpened } from "../focus"
 import { useKept } from "../kept"
 import { Help } from "../manual"
 import { onDemand } from "../on-demand"
-import { Action, askFirst, ErrorNote, say, useHeading } from "../parts"
+import { Action, askFirst, ErrorNote, Field, say, useHeading, withLabels } from "../parts"
 import { goBack, place, replace } from "../route"
 import { keepNote } from "./code-note"
 import { FunctionList } from "./function-list"
@@ -52,7 +52,7 @@ function NewFunction() {
       say(`${made.name} is saved`)
       replace("/functions/" + made.id)
     } catch (caught) {
-      setError(failure(caught))
+      setError(withLabels(failure(caught), field.current?.form))
     }
   }
   return <>
@@ -67,9 +67,13 @@ function NewFunction() {
       <small>Templates</small>
       {[undefined, ...templates].map(t => <button key={t?.name} type="button" aria-pressed={t?.name === template?.name} onClick={() => begin(t)}>{t ? titleOf(t) : "Hello world"}</button>)}
     </div>
-    <div class="field"><label>Name<input ref={field} autofocus value={name} onInput={event => { keep({ name: event.currentTarget.value, code, template }); setError(undefined) }} /></label></div>
+    <form onSubmit={event => event.preventDefault()}>
+      <Field label="Name" name="name" error={error}>
+        <input ref={field} name="name" autofocus autocomplete="off" value={name} onInput={event => { keep({ name: event.currentTarget.value, code, template }); setError(undefined) }} />
+      </Field>
+    </form>
     {template && <p>{template.description}. <Needs template={template} /> Create it, and you can send a test.</p>}
-    <ErrorNote error={error} />
+    {error?.field !== "name" && <ErrorNote error={error} />}
     <div class={template ? "" : "two wide first"}>
       <div>
         <Code text={code} label="Code" problem={problemOf(error)} changed={next => { if (next !== code) keep({ name, code: next, template }); setError(undefined) }} />
