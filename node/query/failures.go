@@ -154,14 +154,16 @@ func (f *failure) show(st *projection.State) api.Failure {
 	return one
 }
 
-// resolvedFailures lists what somebody is done with since a time, the latest first. If a failure has come again, it only
-// notes that there.
+// resolvedFailures lists what somebody is done with since a time, the latest first. It leaves out a failure that
+// still needs attention, and notes there if it has come again.
 func resolvedFailures(st *projection.State, since eventlog.Time, found map[failureKey]*failure) []api.ResolvedFailure {
 	byTarget := resolutions(st)
 	cameAgain := map[failureKey]bool{}
 	for key, again := range found {
 		if said := byTarget[key.target]; said != nil {
-			again.resolved = resolutionOf(said, &again.last)
+			if resolved := resolutionOf(said, &again.last); again.last.End().Time > resolved.Date { // a user may resolve only the earlier runs
+				again.resolved = resolved
+			}
 			cameAgain[key] = true
 			cameAgain[failureKey{key.target, again.last.Failure}] = true
 		}

@@ -152,7 +152,7 @@ func TestFailuresNeedAttentionUntilSomebodyIsDone(t *testing.T) {
 		expect("at first", "2 hello ValueError: customer 2 is gone (second); 1 hello ValueError: the disk is full (full)")
 
 		as("ann", "run.resolve", first)
-		expect("after the first of two was resolved", "1 hello ValueError: customer 2 is gone (second) again after ann; 1 hello ValueError: the disk is full (full)")
+		expect("after the first of two was resolved", "1 hello ValueError: customer 2 is gone (second); 1 hello ValueError: the disk is full (full)")
 		as("ann", "run.resolve", second)
 		as("ann", "run.resolve", first) // changes nothing
 		const full = "1 hello ValueError: the disk is full (full)"
