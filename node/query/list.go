@@ -84,7 +84,7 @@ func (rd *Reader) listRuns(ctx context.Context, by Caller, in api.RunList, text 
 		run.About = record.Summary(run.Data)
 		run.DataFrom = found.job.Live.DataFrom
 		run.Match = found.match
-		run.LatestRerun = latestRerun(st, found.job)
+		run.LatestRerun = latestRerunOrCall(st, found.job, found.repeatedCall)
 		if found.job.RunSince() == 0 { // run.get would not find the id of its future run
 			run.ID = found.job.ID
 			run.CreatedDate = found.job.Created
@@ -225,6 +225,10 @@ func (l *jobList) fill(ctx context.Context, v *snapshot, of ordered) error {
 
 // write adds the jobs that are read to the page.
 func (l *jobList) write(ctx context.Context, v *snapshot) error {
+	for n, found := range l.hits { // this may read many calls, so it does not hold the state's lock
+		l.hits[n].repeatedCall = repeatedCall(v.works().Runs, found.job)
+	}
+
 	records := make([]record.Record, len(l.hits))
 	err := l.reader.Read(ctx, l.by, func(st *projection.State) {
 		now := l.reader.present(st)

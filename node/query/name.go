@@ -33,6 +33,10 @@ func (rd *Reader) IDByName(ctx context.Context, by Caller, field string, entity 
 	var err error
 	switch entity {
 	case eventlog.EntityItem, eventlog.EntityRun:
+		if entity == eventlog.EntityRun && rd.isItem(ctx, by, name) { // lists of runs show this id until the item starts
+			return eventlog.RunOfItem(name), nil
+		}
+
 		found, err = rd.jobsNamed(ctx, by, entity, name)
 		if err == nil && found == nil && entity == eventlog.EntityRun {
 			err = rd.explainUnstarted(ctx, by, field, name)
@@ -60,6 +64,16 @@ func (rd *Reader) IDByName(ctx context.Context, by Caller, field string, entity 
 		return found[0], nil
 	}
 	return "", api.Errorf(api.Ambiguous, field, "several %ss are named %q, such as %s and %s: give an id", entity.Noun(), name, found[0], found[1])
+}
+
+// isItem says whether a text is the id of an item. A name may also begin as such an id does.
+func (rd *Reader) isItem(ctx context.Context, by Caller, text string) (exists bool) {
+	if !strings.HasPrefix(text, eventlog.PrefixItem) {
+		return false
+	}
+
+	err := rd.Read(ctx, by, func(st *projection.State) { exists = st.Job(text) != nil })
+	return err == nil && exists
 }
 
 // mayBeTitle says whether a name looks like the title of a task, such as shop.charge(id=1). It only chooses the advice in an error.

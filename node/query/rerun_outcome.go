@@ -1,16 +1,22 @@
 package query
 
 import (
+	"slices"
+
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command/samework"
 	"github.com/belfryhq/belfry/projection"
 )
+
+func isUndone(job *projection.Job) bool {
+	return job.Status == projection.Failed || job.Status == projection.Canceled
+}
 
 // latestRerun returns nil unless a job has failed or was canceled, and has a rerun. A later run that has done its work in
 // another way counts too, such as a backfill or the body of a chord.
 func latestRerun(st *projection.State, job *projection.Job) *api.Rerun {
-	isUndone := job.Status == projection.Failed || job.Status == projection.Canceled
 	mayShareWork := job.Repeated || job.Original() != "" || job.Trigger != ""
-	if !isUndone || !mayShareWork {
+	if !isUndone(job) || !mayShareWork {
 		return nil
 	}
 
@@ -24,7 +30,45 @@ func latestRerun(st *projection.State, job *projection.Job) *api.Rerun {
 	if rerun == nil {
 		return nil
 	}
+	return showRerun(st, rerun)
+}
 
+// latestRerunOrCall is latestRerun for a job that a step may have called. call is its repeatedCall.
+func latestRerunOrCall(st *projection.State, job *projection.Job, call string) *api.Rerun {
+	own := latestRerun(st, job)
+	repeated := st.Run(call)
+	if repeated == nil || own != nil && st.Run(own.Run).Created > repeated.Created {
+		return own
+	}
+
+	if rerun := latestRerun(st, repeated); rerun != nil {
+		return rerun
+	}
+	return showRerun(st, repeated)
+}
+
+// repeatedCall returns the newest run in which a rerun of the caller makes a failed or canceled call again: in the same step,
+// and with the same data. It returns "" if there is none. After a restart, that run has a row of work of its own.
+func repeatedCall(runs samework.Runs, job *projection.Job) string {
+	by := job.Live.CalledBy
+	if by == nil || !isUndone(job) {
+		return ""
+	}
+
+	for _, run := range slices.Backward(runs.Work(job).Runs) {
+		if run.ID == job.RunID() {
+			break
+		}
+
+		call := runs.Get(run.ID)
+		if call != nil && call.Live.CalledBy != nil && call.Live.CalledBy.Step == by.Step {
+			return run.ID
+		}
+	}
+	return ""
+}
+
+func showRerun(st *projection.State, rerun *projection.Job) *api.Rerun {
 	shown := &api.Rerun{Run: rerun.RunID(), Status: api.Status(rerun.Status.String())}
 	if outcome := WorkOutcome(st, rerun); outcome != nil {
 		shown.Status = outcome.Status
@@ -34,7 +78,7 @@ func latestRerun(st *projection.State, job *projection.Job) *api.Rerun {
 
 // addRemedies says what has been done about a failed run, and what can be done.
 func addRemedies(run *api.Run, job *projection.Job, st *projection.State) {
-	run.LatestRerun = latestRerun(st, job)
+	run.LatestRerun = latestRerunOrCall(st, job, repeatedCall(samework.In(st), job))
 	if job.Status != projection.Failed {
 		return
 	}

@@ -45,6 +45,8 @@ type hit struct {
 	job   *projection.Job
 	at    projection.Cursor
 	match *api.TextMatch // nil without a text
+
+	repeatedCall string // set only for the jobs of a page
 }
 
 // pendingHit is a job that matches, or whose attempts are still being searched.
@@ -130,7 +132,7 @@ func (s *search) deliver(v *snapshot, pending pendingHit, yield func(hit) bool) 
 		pending.match = result.match
 	}
 
-	wantsMore := yield(hit{v.Job(pending.id), pending.at, pending.match})
+	wantsMore := yield(hit{job: v.Job(pending.id), at: pending.at, match: pending.match})
 	if !wantsMore {
 		s.searched = pending.searched // the next page counts the later jobs
 	}

@@ -2,6 +2,7 @@ package service
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -50,6 +51,46 @@ func TestARerunWithOtherDataDoesNotStandForItsSibling(t *testing.T) {
 
 		rerun("ann").succeed()
 		ann.tell(`run.get {"id":"$r"} => {"latest_rerun":{"status":"Completed"}}`)
+	})
+}
+
+func TestAFailedCallShowsItsOutcomeInTheRerunOfItsCaller(t *testing.T) {
+	for _, how := range []string{"restart", "keep_steps"} {
+		t.Run(how, func(t *testing.T) {
+			withRunByHand(t, func(r *byHand) {
+				failed := r.startCalls("charge", "ab", "ab")
+				failed['a'].raises()
+				failed['b'].raises()
+				r.raises()
+
+				rerun := r.job(r.must("b", "run.retry", "", fmt.Sprintf(`{"id":%q,%q:true}`, r.id, how)))
+				failed['a'].tell(`run.get {"id":"$r"} => {"latest_rerun":null}`)
+
+				again := rerun.startCalls("charge", "ab", "ab")
+				again['a'].returns("1")
+				again['b'].raises()
+				again['a'].tell(`run.get {"id":"` + failed['a'].id + `"} => {"latest_rerun":{"run":"$r","status":"Completed"}}`)
+				again['b'].tell(`run.get {"id":"` + failed['b'].id + `"} => {"latest_rerun":{"run":"$r","status":"Failed"}}`)
+				again['b'].tell(`run.get {"id":"$r"} => {"latest_rerun":null}`)
+				r.tell(`run.search {"text":"of=a","status":"Failed"} => {"records":[{"latest_rerun":{"status":"Completed"}}]}`)
+			})
+		})
+	}
+}
+
+func TestTheIDOfAnItemStandsForItsRun(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		started := r.startBy("item.create", `{"name":"now","function":"hello","after":"0s"}`)
+		started.tell(`run.get {"id":"$r"} => {"id":"` + eventlog.RunOfItem(started.id) + `"}`)
+
+		queued := r.job(r.must("b", "item.create", "", `{"name":"later","function":"hello","after":"1h"}`))
+		_, refusal := r.ask("b", "run.get", "", fmt.Sprintf(`{"name":%q}`, queued.id))
+		if !strings.Contains(fmt.Sprint(refusal), "has not begun: see item.get") {
+			t.Errorf("run.get responds with %v", refusal)
+		}
+
+		queued.tell(`run.cancel {"id":"$r"} => {"status":"Canceled"}`)
+		queued.tell(`item.get {"id":"$r"} => {"status":"Canceled"}`)
 	})
 }
 

@@ -43,7 +43,7 @@ func TestTheManualOfRules(t *testing.T) {
 	r := newManualReader(t)
 	r.follows("rules.md")
 	r.types("belfry item list --key 'lead/*'", `(?s)lead/43 +Queued.*lead/42 +Canceled`)
-	r.types("! belfry run logs --key lead/43 2>&1", "is Queued and has not begun")
+	r.types("! belfry run logs --key lead/43 2>&1", "is Queued and has not begun: see belfry item get")
 	r.types("belfry item update --key lead/43 --in 0s >/dev/null && belfry run logs --key lead/43 --follow", "send a mail to eve@example.com")
 	const twin = `belfry rule create --name twin --subject other --function "follow up" --again add 2>&1 --key `
 	r.types("! "+twin+"lead/event.id", "between two braces")

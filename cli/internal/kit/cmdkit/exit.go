@@ -18,8 +18,8 @@ const (
 	ExitUsage  = 2
 )
 
-// listHint is the advice of a node whose record is not found. It names an operation of the API.
-var listHint = regexp.MustCompile(`: see ([a-z]+)\.list\b`)
+// readHint is the advice of a node where to look, such as for a record that is not found. It names an operation of the API.
+var readHint = regexp.MustCompile(`: see ([a-z]+)\.(list|get)\b`)
 
 // tracedError has a traceback of Python at the end of its text.
 type tracedError interface {
@@ -33,7 +33,7 @@ func Report(t *terminal.Terminal, err error) int {
 		return ExitDone
 	}
 
-	text := listHint.ReplaceAllString(err.Error(), ": see belfry $1 list")
+	text := readHint.ReplaceAllString(err.Error(), ": see belfry $1 $2")
 	if errors.Is(err, context.Canceled) {
 		text = "interrupted: the request may have been carried out"
 	}
