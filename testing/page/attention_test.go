@@ -58,15 +58,27 @@ func TestTheRunsOfOneMessageAreRerunApart(t *testing.T) {
 	code := "def execute(current_user, status, **kwargs):\n    raise OSError(f'HTTP {status}')\n"
 	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("charge"), Code: &code}))(t)
 
-	var last api.Run
+	var last, last402 api.Run
 	for _, status := range []int{404, 409, 500, 501, 502, 402, 402, 503, 503, 503} {
 		last = must(c.RunFunction(patient(t), api.Call{ID: "charge", Data: fmt.Appendf(nil, `{"status": %d}`, status), Wait: longest}))(t)
+		if status == 402 {
+			last402 = last
+		}
 	}
 	must(c.Ask(patient(t), "function", "pause", jsontext.Value(`{"id":"charge"}`)))(t)
 
 	u := visit(t, p, "/")
 	u.click("2 runs with other messages")
 	u.lists(2)
+	u.click("Timeline")
+	u.click("search these runs")
+	u.lists(10)
+	u.fill("Name or any text", "HTTP 402")
+	u.lists(2)
+	u.click("Rerun all that match…")
+	u.sees("Rerun 2 failed runs?")
+	u.click("Cancel")
+
 	u.click("Timeline")
 	u.click("3 runs")
 	u.lists(3)
@@ -81,7 +93,11 @@ func TestTheRunsOfOneMessageAreRerunApart(t *testing.T) {
 
 	u.run(chromedp.Navigate("http://" + p.HTTP + "/runs/" + last.ID))
 	u.sees("Latest rerun: ○Queued")
+
+	u.run(chromedp.Navigate("http://" + p.HTTP + "/runs/" + last402.ID))
 	u.click("Resolve…")
+	u.sees("This resolves 7 runs with 6 messages", "OSError: HTTP 402 (2 runs)", "OSError: HTTP 500 (1 run)")
+	u.screenshots("resolve")
 	u.click("Resolve")
 	u.sees("This failure was resolved by admin")
 	u.click("Reopen")

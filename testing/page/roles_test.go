@@ -111,6 +111,7 @@ func TestAViewerSeesEveryPageWithoutErrorsOrForbiddenButtons(t *testing.T) {
 	}
 
 	u.run(chromedp.Navigate("http://" + n.HTTP + "/runs?text=fails(a=1)"))
+	u.sees("Your role searches only names.")
 	u.click("Show all of the function fails")
 	u.sees("Once")
 

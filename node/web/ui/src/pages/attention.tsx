@@ -82,6 +82,7 @@ function Cause({ of, isOpen }: { of: Failure; isOpen?: boolean }) {
       </small></li>)}
       {!!of.other_runs && <li><small><a class="text" href={others}>{count(of.other_runs, "run")} with other messages</a></small></li>}
     </ul>}
+    {!!of.other_runs && <small>To rerun a part, <a class="text" href={"/runs?failure=" + of.run}>search these runs</a> for a text of their message.</small>}
     {of.place && <small>{of.place}</small>}
   </div>
 }

@@ -1,6 +1,6 @@
 // What a user can do about a run that has ended, and what has become of that.
-import { ask, type Run } from "../api"
-import { Action, askFirst, say, When } from "../parts"
+import { ask, type Page, type Run } from "../api"
+import { Action, askFirst, count, say, When } from "../parts"
 import { titleOf } from "../title"
 import { ExecutorLink, isSilent, useExecutors } from "./executor-parts"
 import { askRunAgain } from "./runs-again"
@@ -20,6 +20,36 @@ function mayNeedAttention(run: Run): boolean {
   return run.status === "Failed" && !run.try && !run.called_by && !run.resolved_by && !isReplaced
 }
 
+const messagesShown = 10
+
+/** What a resolution covers: the runs of the failure up to this one, at any age. Their messages may differ in numbers. */
+async function describeResolved(run: Run) {
+  const covered = { failure: run.id, ended_since: "2000-01-01T00:00:00Z", ended_until: new Date(Date.parse(run.modified_date) + 1).toISOString() }
+  const [{ count: runs }, { records }] = await Promise.all([
+    ask<{ count: number }>("run.count", covered),
+    ask<Page<Run>>("run.list", { ...covered, brief: true, limit: 100 }),
+  ])
+
+  const counts = new Map<string, number>()
+  for (const { error } of records) {
+    const message = error ? `${error.type}: ${error.message}` : "(not shown)"
+    counts.set(message, (counts.get(message) ?? 0) + 1)
+  }
+
+  const isPart = records.length < runs
+  return <>
+    <p>
+      This resolves <b>{count(runs, "run")} with {isPart && "at least "}{count(counts.size, "message")}</b>.
+      It covers the runs up to this one that failed at the same place with a similar message. Nothing runs again.
+    </p>
+    {isPart && <p>The newest {records.length} have these messages:</p>}
+    <ul>
+      {[...counts].slice(0, messagesShown).map(([message, n]) => <li key={message}><span class="bad mono">{message.slice(0, 200)}</span> ({count(n, "run")})</li>)}
+      {counts.size > messagesShown && <li>{count(counts.size - messagesShown, "other message")}</li>}
+    </ul>
+  </>
+}
+
 export function ResolveAction({ run }: { run: Run }) {
   if (!mayNeedAttention(run)) return null
 
@@ -27,8 +57,8 @@ export function ResolveAction({ run }: { run: Run }) {
     await ask("run.resolve", { id: run.id })
     say("It is resolved, until this error occurs again")
   }
-  const says = "This run and the earlier runs with the same error no longer need attention. Nothing runs again."
-  return <Action needs="run.resolve" act={() => askFirst({ manual: "failures#resolve-a-failure", title: `Resolve ${titleOf(run)}?`, yes: "Resolve", act, says })}>Resolve…</Action>
+  const confirm = async () => askFirst({ manual: "failures#resolve-a-failure", title: `Resolve ${titleOf(run)}?`, yes: "Resolve", act, says: await describeResolved(run) })
+  return <Action needs="run.resolve" act={confirm}>Resolve…</Action>
 }
 
 export function Resolution({ run }: { run: Run }) {

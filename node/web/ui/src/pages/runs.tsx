@@ -44,6 +44,8 @@ export function Runs() {
   const selection = useSelection(list.value ?? [], run => isOpen(run) || run.status === status && hasBegun(run), true), { chosen } = selection
   const toCancel = chosen.filter(isOpen).map(run => run.id)
   const toRerun = chosen.filter(run => !isOpen(run)).map(run => run.id)
+  const searchesFailure = byText && !!filters.failure && !chosen.length && selection.rows.length > 0
+  const hasAllMatches = !!list.answer.value && !list.next && !list.incomplete && !place.value.query.get("cursor")
   return <>
     <div class="head">
       <h1>Runs</h1>{chosen.length ? <Selected of={selection} /> : byText ? <Searched answer={list.answer} /> : <Count filters={listed} />}{!chosen.length && <SearchScope />}<span class="grow" />
@@ -51,7 +53,10 @@ export function Runs() {
       {!chosen.length && !byText && list.value?.some(isOpen) && <Action key="cancel all" needs="run.cancel_many" danger act={() => askCancelRuns(folded ? filters : listed)}>Cancel all unfinished…</Action>}
       {chosen.length > 0
         ? <>{toRerun.length > 0 && <Action needs="run.retry_many" shortcut="r" act={() => askRunAgain({ status, ids: toRerun }, selection.clear)}>Rerun…</Action>}<button type="button" onClick={selection.clear}>Clear</button></>
-        : ended.includes(status) && !byText && !!list.value?.length && <Action needs="run.retry_many" act={() => askRunAgain(allOf({ ...filters, ...searches && fold }))}>Rerun all {status.toLowerCase()}…</Action>}
+        : ended.includes(status) && !byText && (list.value?.some(hasBegun) || !!list.next) && <Action needs="run.retry_many" act={() => askRunAgain(allOf({ ...filters, ...searches && fold }))}>Rerun all {status.toLowerCase()}…</Action>}
+      {searchesFailure && (hasAllMatches
+        ? <Action key="rerun matches" needs="run.retry_many" act={() => askRunAgain({ ids: selection.rows.map(run => run.id) }, undefined, "These match the search.")}>Rerun all that match…</Action>
+        : may("run.retry_many") && <span class="soft">To rerun the matches, select them on each page.</span>)}
     </div>
     <div class="head">
       <Search {...searchField()} />
@@ -70,10 +75,12 @@ export function Runs() {
     <HistoryBegins />
     <TaskIDHits text={filters.text} />
     <NewRows list={list} noun="run" />
-    <RunTable list={list} time={otherTime()} selection={may("run.retry_many") ? selection : undefined} none={unfinishedSearch(list.answer) ?? (searches ? "No run matches." : undefined)} />
+    <RunTable list={list} time={otherTime()} selection={may("run.retry_many") ? selection : undefined} none={unfinishedSearch(list.answer) ?? (searches ? noMatch() : undefined)} />
     <Pages list={list} />
   </>
 }
+
+const noMatch = () => seesContents() ? "No run matches." : "No run matches. Your role searches only names."
 
 /** The filters of "Run all … again". With the status Failed, the node would also rerun tries and resolved failures. */
 function allOf({ status = "Failed", ...filters }: { status?: string }) {
