@@ -163,6 +163,10 @@ func (c *Connection) ID(ctx context.Context, entity, idOrName string) (string, e
 
 // Target is ID for the record of a change. A narrowed token may be allowed only the change, which then looks the name up itself.
 func (c *Connection) Target(ctx context.Context, entity, idOrName string) (string, error) {
+	if entity == "run" && api.GetOf("item", idOrName).ID != "" { // run.get finds no run before the item starts, but run.cancel works
+		return idOrName, nil
+	}
+
 	id, err := c.ID(ctx, entity, idOrName)
 	if api.Is(err, api.Forbidden) {
 		return idOrName, nil
