@@ -126,7 +126,8 @@
 //	    claim comes while it is open.
 //	S4  A wait takes the oldest kept signal of its names, in the commit in which both are
 //	    there. Each signal is taken once. A run that ends may pass its kept signals to the
-//	    successor that it has scheduled under its key, each once. A rerun may get them with its creation.
+//	    successor that it has scheduled under its key, each once. A rerun, or an item that
+//	    replaces a queued one, may get them with its creation.
 //	S5  The version of the code stays from the first step or wait on. Choices are no step.
 //	S6  The calls of a step are created once each, with its target, data and user. The step
 //	    ends after all of them, and fails if one has. Belfry cancels a call only after its

@@ -123,6 +123,19 @@ func (j *jobs) get(id string) *Job {
 	return nil
 }
 
+// giver returns the job that may pass a signal on to another: the item that it replaces, or else the run that has scheduled it.
+func (j *jobs) giver(to *Job, e *Event) *Job {
+	if passed := e.Data.PassedOn; passed != nil && to.replaces(j.get(passed.Run), e) {
+		return j.get(passed.Run)
+	}
+	return j.get(to.scheduledBy)
+}
+
+// replaces reports whether the commit of an event creates an item, and cancels the other one before its start.
+func (l *Job) replaces(old *Job, e *Event) bool {
+	return old != nil && l.Kind == "item" && l.born == e.Seq && old.Status == canceled && old.ends == e.Seq && len(old.Claims) == 0
+}
+
 // judgeAttempt judges the events that items and runs have in common.
 func (j *jobs) judgeAttempt(l *Job, e *Event) {
 	if l.ended() {
@@ -152,7 +165,7 @@ func (j *jobs) judgeAttempt(l *Job, e *Event) {
 		j.judgeAnswered(l, e)
 		j.judgeFile(l, e)
 	case "signaled":
-		j.steps.signaled(l, j.get(l.scheduledBy), e)
+		j.steps.signaled(l, j.giver(l, e), e)
 	case "handed_over":
 		j.handedOver(l, e)
 	case "cancel_requested":

@@ -59,12 +59,12 @@ type PassedOn struct {
 	Time time.Time `json:"time"`
 }
 
-// signaled keeps a signal. scheduler is the run whose code has scheduled the job; nil if there is none.
-func (s *steps) signaled(l, scheduler *Job, e *Event) {
+// signaled keeps a signal. giver is the job that may have passed it on; nil if there is none.
+func (s *steps) signaled(l, giver *Job, e *Event) {
 	p, x := l.ensureProgress(), signal{Name: e.Data.name(), Data: e.Data.Data, User: e.Actor, Time: e.Time}
 	if from := e.Data.PassedOn; from != nil {
 		x.User, x.Time = from.User, from.Time
-		s.passOn(scheduler, l, e, x)
+		s.passOn(giver, l, e, x)
 	}
 	p.signals = append(p.signals, x)
 	s.touched = append(s.touched, l)
@@ -83,15 +83,16 @@ func (l *Job) mayInherit(of *Job) {
 	}
 }
 
-// passOn judges S4: a kept signal goes once to the successor under its run's key, with that run's end, or to a rerun, with
-// its creation.
+// passOn judges S4: a kept signal goes once to the successor under its run's key, with that run's end, or to a rerun or a
+// replacement, with its creation.
 func (s *steps) passOn(from, to *Job, e *Event, x signal) {
 	if h := to.made().heritage; h != nil && h.run == e.Data.PassedOn.Run && to.born == e.Seq {
 		h.signals = s.withoutPassed(h.signals, to, e, x)
 		return
 	}
 
-	if from == nil || from.run != e.Data.PassedOn.Run || from.ends != e.Seq || to.Key() == "" || familyOf(from.Key()) != familyOf(to.Key()) {
+	succeeds := from != nil && from.run == e.Data.PassedOn.Run && from.ends == e.Seq && to.Key() != "" && familyOf(from.Key()) == familyOf(to.Key())
+	if !succeeds && !to.replaces(from, e) {
 		s.findings.fail("S4", e.place(), "%s %s gets a signal of %s at %d, and is not the successor of a run that ends there", to.Kind, to.ID, e.Data.PassedOn.Run, e.Seq)
 		return
 	}

@@ -147,7 +147,14 @@ func (c Create) replacement(state *projection.State, created eventlog.Event, nex
 
 	created.Data.(*eventlog.ItemCreated).Key = key
 	created.Data.(*eventlog.ItemCreated).Trace = c.Trace
-	return append(events, c.cancelEvent(old, reasonReplacedBy+c.ID), created), nil
+	events = append(events, c.cancelEvent(old, reasonReplacedBy+c.ID), created)
+
+	if len(old.Progress().Signals) == 0 || slices.Contains(next.differs(old), "data") { // as in a rerun, an answer was about the old data
+		return events, nil
+	}
+
+	heir := &projection.Job{ID: c.ID, Kind: projection.KindItem, Revision: 1, Live: &projection.LiveJob{}}
+	return c.passSignalsTo(old, heir, events), nil
 }
 
 func (i *itemDraft) resolve(who runner, state *projection.State, old draft) error {

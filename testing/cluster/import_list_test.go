@@ -239,8 +239,13 @@ func TestAListRepeatsNothingThatCameBeforeIt(t *testing.T) {
 	}
 
 	// A corrected identity looks like a new row too.
-	o.run(2, o.command("4,cy,2099-03-14 09:00,open")+asList, "1 of the new rows resemble")
-	o.hasQueued("cy 13")
+	o.run(0, o.command("4,cy,2099-03-14 09:00,open")+asList+" --dry-run", "1 of the new rows resemble")
+	o.run(0, o.command("4,cy,2099-03-14 09:00,open")+asList+" --new-rows corrections", "1 changed")
+	o.hasQueued("cy 14")
+
+	// Another person gets the time of a canceled row, and one whose row is left out books again.
+	o.run(0, o.command("4,cy,2099-03-14 09:00,paid", "5,cy,2099-03-15 09:00,open", "6,dan,2099-03-02 09:00,open")+asList+
+		" --skip Status=paid --new-rows corrections", "stored 2 items")
 }
 
 func TestAReplacementLosesNothing(t *testing.T) {
@@ -249,6 +254,8 @@ func TestAReplacementLosesNothing(t *testing.T) {
 
 	o.run(0, o.command(ann, bob)+keyed)
 	o.run(0, "item update "+o.queued()["ann 01"].ID+" --priority 5 --retry 4 --start-within 1h")
+
+	o.run(0, "run signal --key to/ann confirmed")
 
 	o.run(1, o.command("1,ann,2099-03-11 09:00,open", "2,ann,2099-03-02 09:00,open")+keyed, "1 changed, 1 refused")
 	o.run(1, o.command("1,ann,2099-03-11 09:00,open", bob)+keyed+" --set running_user=nosuch", "2 refused")
@@ -259,11 +266,36 @@ func TestAReplacementLosesNothing(t *testing.T) {
 		t.Errorf("the new item has lost the settings of the old one: %s", api.JSON(item))
 	}
 
+	o.run(0, "audit events --id "+o.queued()["ann 11"].ID, "signaled")
+	o.run(0, "audit verify")
+
 	// An item may start between the comparison and its replacement.
 	started := o.queued()["bob 02"].ID
 	o.runNow("bob 02")
 	o.run(0, `api item.replace_many {"items":[{"name":"x","function":"remind","after":"1d"}],"replaces":["`+started+`"]}`, "illegal_transition")
 	o.hasQueued("ann 11")
+}
+
+func TestAnImportComparesValuesAndDelays(t *testing.T) {
+	o := newOffice(t)
+	create(t, o.c, "bill", "def execute(current_user, amount: float, **kwargs):\n    pass\n")
+
+	importing := func(file, content string) string {
+		o.write(file, content)
+		return "item create-many " + filepath.Join(o.dir, file)
+	}
+
+	const bills = " --function bill --list bills --identify ID"
+	o.run(0, importing("a.csv", "ID,after,amount\n1,1h,1.1\n2,1h,12")+bills, "stored 2 items")
+	o.run(0, importing("a.csv", "ID,after,amount\n1,1h,1.10\n2,1h,12.00")+bills, "2 stored before")
+	o.run(0, importing("a.csv", "ID,after,amount\n1,1h,1.10\n2,30d,12.00")+bills, "1 changed, 1 stored before")
+
+	// A file that asks for a replacement gets a whole one.
+	const replaces = `{"name":"n","function":"bill","data":{"amount":1},"key":"k","again":"replace",`
+	o.run(0, importing("a.json", replaces+`"after":"1h","priority":9}`), "stored 1 item")
+	o.run(0, importing("a.json", replaces+`"after":"1h"}`), "1 changed")
+	o.run(0, importing("a.json", replaces+`"after":"2h"}`), "1 changed")
+	o.run(0, "item get --key k -o json", `"priority":0`)
 }
 
 // appointment is a row of a sheet, and what has become of its reminder.

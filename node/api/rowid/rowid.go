@@ -1,6 +1,6 @@
 // Package rowid makes the ids of the items that stand for the rows of an imported list.
 //
-//	sci_ Z <hash of the list's name> <hash of the cells that identify the row> <version> <hash of its due time>
+//	sci_ Z <hash of the list's name> <hash of the cells that identify the row> <version> <hash of its due time or delay>
 //
 // So the log needs no record of lists, and two imports that run at once give a row the same id. The format is stored data:
 // never change it.
@@ -39,17 +39,18 @@ func OfRow(list string, cells []string) string {
 }
 
 // Join returns the id of a version of a row. Each item that replaces another has the next version.
-func Join(row string, version int, due eventlog.Time) string {
+// due is the row's due time or its delay, in one form.
+func Join(row string, version int, due string) string {
 	return fmt.Sprintf("%s%0*d%s", row, versionLength, version, hashOfDue(due))
 }
 
 // HadDue reports whether the row had this due time when it got the id. The item may have been started early since.
-func HadDue(id string, due eventlog.Time) bool {
+func HadDue(id, due string) bool {
 	row, _ := Split(id)
 	return row != "" && id[versionEnd:] == hashOfDue(due)
 }
 
-func hashOfDue(due eventlog.Time) string { return hash(due.String())[:dueLength] }
+func hashOfDue(due string) string { return hash(due)[:dueLength] }
 
 // Split is the inverse of Join. row is "" for any other id.
 func Split(id string) (row string, version int) {

@@ -5,6 +5,7 @@ import (
 	"encoding/json/jsontext"
 	"encoding/json/v2"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/api/rowid"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/web/sheet"
 )
@@ -32,21 +34,22 @@ type Change struct {
 
 // content is the item of a row. It is zero for a row that is no item, which Belfry refuses.
 type content struct {
-	ID          string            `json:"id"`
-	Name        string            `json:"name"`
-	Description string            `json:"description"`
-	RunDateTime string            `json:"run_date_time"`
-	Key         string            `json:"key"`
-	Again       eventlog.Again    `json:"again"`
-	Function    api.RefInput      `json:"function"`
-	Automation  api.RefInput      `json:"automation"`
-	RunningUser api.RefInput      `json:"running_user"`
-	Data        jsontext.Value    `json:"data"`
-	Priority    int               `json:"priority"`
-	Retry       jsontext.Value    `json:"retry"`
-	StartWithin eventlog.Duration `json:"start_within"`
-	Pool        string            `json:"pool"`
-	Timeout     eventlog.Duration `json:"timeout"`
+	ID          string             `json:"id"`
+	Name        string             `json:"name"`
+	Description string             `json:"description"`
+	RunDateTime string             `json:"run_date_time"`
+	After       *eventlog.Duration `json:"after"`
+	Key         string             `json:"key"`
+	Again       eventlog.Again     `json:"again"`
+	Function    api.RefInput       `json:"function"`
+	Automation  api.RefInput       `json:"automation"`
+	RunningUser api.RefInput       `json:"running_user"`
+	Data        jsontext.Value     `json:"data"`
+	Priority    int                `json:"priority"`
+	Retry       jsontext.Value     `json:"retry"`
+	StartWithin eventlog.Duration  `json:"start_within"`
+	Pool        string             `json:"pool"`
+	Timeout     eventlog.Duration  `json:"timeout"`
 
 	due eventlog.Time // 0 for a row with a delay
 }
@@ -60,12 +63,23 @@ func contentOf(item jsontext.Value) (c content) {
 	return c
 }
 
+// when returns the due time, or else the delay.
+func (c content) when() string {
+	if c.After != nil {
+		return c.After.String()
+	}
+	return c.due.String()
+}
+
 func (c content) target() api.RefInput { return cmp.Or(c.Automation, c.Function) }
 
 // hasOwnName is false for the name that an import gives by default, which follows a renamed function.
 func (c content) hasOwnName() bool {
 	return c.Name != c.target().IDOrName && c.Name != sheet.DefaultName
 }
+
+// trailingZeros matches a number such as 1.10, which a spreadsheet may also write as 1.1.
+var trailingZeros = regexp.MustCompile(`^-?\d+\.\d*0$`)
 
 // argumentsOf returns each value in one form, by data.KEY.
 func argumentsOf(data jsontext.Value) map[string]string {
@@ -76,6 +90,10 @@ func argumentsOf(data jsontext.Value) map[string]string {
 	for key, value := range members {
 		_ = value.Format(jsontext.ReorderRawObjects(true)) // it was just read
 		arguments[dataField+key] = string(value)
+
+		if trailingZeros.Match(value) {
+			arguments[dataField+key] = strings.TrimSuffix(strings.TrimRight(string(value), "0"), ".")
+		}
 	}
 	return arguments
 }
@@ -91,6 +109,10 @@ func differences(item *api.Item, row content, sheetSets func(field string) bool)
 
 	if row.due != 0 && row.due != item.RunDateTime {
 		compare(dueField, item.RunDateTime.String(), row.due.String())
+	}
+
+	if delay := eventlog.Duration(item.RunDateTime.Std().Sub(item.CreatedDate.Std())); row.After != nil && !rowid.HadDue(item.ID, row.when()) {
+		compare("after", delay.String(), row.when())
 	}
 
 	runs := cmp.Or(item.Automation, item.Function)

@@ -8,6 +8,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -33,19 +34,23 @@ type matcher struct {
 
 	// versions has the items of the list by their row, the latest last.
 	versions     map[string][]*api.Item
+	skipped      map[*api.Item]bool // of the rows that the import leaves out
 	historySince eventlog.Time
 
 	// batches are the requests that have stored rows of this sheet under the ids of their content.
 	batches map[string]bool
 	similar map[*Row]*api.Item
+	shared  func() traits // settings, computed once
 }
 
 func newMatcher(c *client.Client, now eventlog.Time, in sheet.Import, f *sheet.File) *matcher {
 	m := &matcher{
 		client: c, now: now, in: in, file: f, rows: make([]Row, len(f.Rows)),
 		items: map[string]*api.Item{}, taken: map[*api.Item]bool{}, versions: map[string][]*api.Item{},
-		batches: map[string]bool{}, similar: map[*Row]*api.Item{},
+		skipped: map[*api.Item]bool{}, batches: map[string]bool{}, similar: map[*Row]*api.Item{},
 	}
+
+	m.shared = sync.OnceValue(m.settings)
 
 	replacedKeys := map[string]bool{}
 	for n, from := range slices.Backward(f.Rows) {
@@ -114,6 +119,12 @@ func (m *matcher) findInList(ctx context.Context) error {
 		m.versions[row] = append(m.versions[row], m.keep(item))
 	}
 
+	for _, row := range m.file.SkippedRows {
+		for _, item := range m.versions[row] {
+			m.skipped[item] = true
+		}
+	}
+
 	for n := range m.rows {
 		row := &m.rows[n]
 		versions := m.versions[row.Identity]
@@ -179,7 +190,7 @@ func (m *matcher) findByID(ctx context.Context) error {
 // changesOf compares a row with its item.
 func (m *matcher) changesOf(row *Row) []Change {
 	if !row.isSame {
-		return differences(row.Stored, row.content, m.file.Sets)
+		return differences(row.Stored, row.content, func(field string) bool { return m.file.Sets(field) || row.replacesWholly() })
 	}
 
 	// The id is that of the cells, which may be read with other types now. Only a list overrules what a person has edited.
@@ -203,9 +214,9 @@ func (m *matcher) giveID(row *Row) {
 	switch versions := m.versions[row.Identity]; {
 	case row.Identity != "" && len(versions) > 0:
 		_, latest := rowid.Split(versions[len(versions)-1].ID)
-		id = rowid.Join(row.Identity, latest+1, row.content.due)
+		id = rowid.Join(row.Identity, latest+1, row.content.when())
 	case row.Identity != "":
-		id = rowid.Join(row.Identity, 0, row.content.due)
+		id = rowid.Join(row.Identity, 0, row.content.when())
 	case row.DerivedID:
 		for m.items[id] != nil {
 			id = sheet.NextID(id)
@@ -233,6 +244,10 @@ func (m *matcher) inherit(row *Row) {
 	inherits("start_within", old.StartWithin, old.StartWithin != 0)
 
 	if !slices.ContainsFunc(row.Changes, func(c Change) bool { return c.Field == "function" }) {
+		if !row.content.hasOwnName() && !m.file.Sets("name") {
+			row.Set("name", old.Name)
+		}
+
 		inherits("pool", old.Pool, old.Pool != "")
 		inherits("timeout", old.Timeout, old.Timeout != 0)
 	}

@@ -76,6 +76,8 @@ type Question struct {
 	// Line is that of the first similar row, and Changes are how it differs.
 	Line    int      `json:"line,omitzero"`
 	Changes []Change `json:"changes,omitzero"`
+	// IsOfEarlierImport says that a similar item is not in the import's list, so no identity has told them apart.
+	IsOfEarlierImport bool `json:"-"`
 }
 
 // Plan is what an import does.
@@ -115,6 +117,8 @@ func Compare(ctx context.Context, c *client.Client, now time.Time, in sheet.Impo
 		m.decide(&p.Rows[n], choices)
 	}
 
+	m.noteDoubts(choices)
+
 	p.Missing = m.missing()
 	p.CancelsMissing = choices.CancelMissing && len(p.Missing) > 0 && m.mayCancelMissing()
 	p.Notes = m.notes
@@ -141,7 +145,7 @@ func (m *matcher) decide(row *Row, choices Choices) {
 	case hasBegun(row.Stored):
 		row.State = Ran
 		row.Changes = slices.DeleteFunc(row.Changes, func(c Change) bool {
-			return c.IsHidden || c.Field == dueField && rowid.HadDue(row.Stored.ID, row.content.due)
+			return c.IsHidden || c.Field == dueField && rowid.HadDue(row.Stored.ID, row.content.when())
 		})
 		row.Stores = row.Stored.Status.Final() && m.runsAgain(row, choices.RunAgain)
 
@@ -170,7 +174,7 @@ func (m *matcher) decide(row *Row, choices Choices) {
 	if row.Stores {
 		m.giveID(row)
 	}
-	if row.Stores && row.Stored != nil {
+	if row.Stores && row.Stored != nil && !row.replacesWholly() {
 		m.inherit(row)
 	}
 }
@@ -188,6 +192,34 @@ func (m *matcher) runsAgain(row *Row, choice string) bool {
 func (m *matcher) mayBePruned(row *Row) bool {
 	isFirstImport := len(m.versions) == 0 && m.in.Overdue
 	return row.Identity != "" && row.content.due != 0 && row.content.due < m.historySince && !isFirstImport
+}
+
+// replacesWholly reports whether the row asks for again = replace as the API has it, which keeps nothing of the old item.
+func (r *Row) replacesWholly() bool {
+	return r.Identity == "" && r.content.Again == eventlog.AgainReplace
+}
+
+func (m *matcher) noteDoubts(choices Choices) {
+	if choices.CancelMissing && m.in.List == "" {
+		m.note("without a list, Belfry finds only the missing items that were imported together with these rows: name the list to find all")
+	}
+
+	known := 0
+	unlike := 0
+	for _, row := range m.rows {
+		if row.Identity == "" || row.Stored == nil {
+			continue
+		}
+
+		known++
+		if len(row.Changes) > 1 && traitsOfRow(&row).compare(traitsOfItem(row.Stored), m.shared()).equal == 0 {
+			unlike++
+		}
+	}
+
+	if 2*unlike > known {
+		m.note("%d of the rows have nothing in common with their items in the list %q: if this is another sheet, give it another list's name", unlike, m.in.List)
+	}
 }
 
 // mayCancelMissing is false if a refused row has no item, and no identity that would show it to be new.

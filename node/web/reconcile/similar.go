@@ -18,7 +18,7 @@ type traits map[string]string
 
 type trait struct{ field, value string }
 
-func traitsOf(due eventlog.Time, name string, data jsontext.Value) traits {
+func newTraits(due eventlog.Time, name string, data jsontext.Value) traits {
 	all := traits(argumentsOf(data))
 	if due != 0 {
 		all[dueField] = due.String()
@@ -29,16 +29,46 @@ func traitsOf(due eventlog.Time, name string, data jsontext.Value) traits {
 	return all
 }
 
+func traitsOfItem(item *api.Item) traits {
+	all := newTraits(item.RunDateTime, item.Name, item.Data)
+	maps.DeleteFunc(all, func(_, value string) bool { return isMasked(item, value) })
+	return all
+}
+
+func traitsOfRow(row *Row) traits {
+	all := newTraits(row.content.due, row.content.Name, row.content.Data)
+	if !row.content.hasOwnName() {
+		delete(all, "name")
+	}
+	return all
+}
+
+// settings returns the arguments that all rows share, such as the language. They would make any two rows alike.
+func (m *matcher) settings() traits {
+	const rowsMin = 3 // fewer rows may share a value by chance
+
+	shared := argumentsOf(m.rows[0].content.Data)
+	if len(m.rows) < rowsMin {
+		maps.DeleteFunc(shared, func(field, _ string) bool { return !m.file.HasOneValue(field) })
+	}
+
+	for n := 1; n < len(m.rows) && len(shared) > 0; n++ {
+		other := argumentsOf(m.rows[n].content.Data)
+		maps.DeleteFunc(shared, func(field, value string) bool { return other[field] != value })
+	}
+	return shared
+}
+
 // likeness counts the fields that both a row and an item have.
 type likeness struct {
 	equal, different int
 	hasEqualDue      bool
 }
 
-func (t traits) compare(other traits) (l likeness) {
+func (t traits) compare(other, settings traits) (l likeness) {
 	for field, value := range t {
 		switch otherValue, has := other[field]; {
-		case !has:
+		case !has, value == otherValue && value == settings[field]:
 		case value == otherValue:
 			l.equal++
 			l.hasEqualDue = l.hasEqualDue || field == dueField
@@ -60,9 +90,7 @@ type candidates struct {
 func (c candidates) add(item *api.Item) {
 	c.inBatch[item.Batch]++
 
-	c.traits[item] = traitsOf(item.RunDateTime, item.Name, item.Data)
-	maps.DeleteFunc(c.traits[item], func(_, value string) bool { return isMasked(item, value) })
-
+	c.traits[item] = traitsOfItem(item)
 	for field, value := range c.traits[item] {
 		c.sharing[trait{field, value}] = append(c.sharing[trait{field, value}], item)
 	}
@@ -111,11 +139,7 @@ func (m *matcher) mostSimilar(row *Row, others candidates) (best *api.Item, equa
 		return nil, 0
 	}
 
-	own := traitsOf(row.content.due, row.content.Name, row.content.Data)
-	if !row.content.hasOwnName() {
-		delete(own, "name")
-	}
-
+	own := traitsOfRow(row)
 	isTied := false
 	for field, value := range own {
 		items := others.sharing[trait{field, value}]
@@ -124,8 +148,8 @@ func (m *matcher) mostSimilar(row *Row, others candidates) (best *api.Item, equa
 		}
 
 		for _, item := range items {
-			l := own.compare(others.traits[item])
-			if item == best || !m.resembles(row, item, l, others) {
+			l := own.compare(others.traits[item], m.shared())
+			if item == best || l.equal == 0 || !m.resembles(row, item, l, others) {
 				continue
 			}
 
@@ -146,12 +170,12 @@ func (m *matcher) mostSimilar(row *Row, others candidates) (best *api.Item, equa
 	return best, equal
 }
 
-// mayBeCorrected is false for the items that a new row cannot double: those that the import cancels anyway, and those of
-// another list beside an established one, such as a second reminder for the same people.
+// mayBeCorrected is false for the items that a new row cannot double: those of its list that are canceled or left out, and
+// those of another list beside an established one, such as a second reminder for the same people.
 func (m *matcher) mayBeCorrected(item *api.Item) bool {
-	isCanceledAnyway := m.cancelsMissing && m.isInOwnList(item) && isWaiting(item)
+	isCanceled := m.isInOwnList(item) && (item.Status == api.Canceled || m.cancelsMissing && isWaiting(item))
 	isOfOtherList := m.isInOtherList(item) && len(m.versions) > 0
-	return !m.taken[item] && !isCanceledAnyway && !isOfOtherList
+	return !m.taken[item] && !m.skipped[item] && !isCanceled && !isOfOtherList
 }
 
 func (m *matcher) resembles(row *Row, item *api.Item, l likeness, others candidates) bool {
@@ -160,7 +184,9 @@ func (m *matcher) resembles(row *Row, item *api.Item, l likeness, others candida
 	switch {
 	case row.content.Key != "" && item.Key != "" && row.content.Key != item.Key:
 		return false
-	case hasBegun(item) && !l.hasEqualDue && !m.batches[item.Batch]: // people return, and get another reminder
+	case hasBegun(item) && !l.hasEqualDue: // people return, and get another reminder
+		return false
+	case item.Status == api.Canceled && hasOnlyDue: // another person has got its time
 		return false
 	case m.batches[item.Batch]: // it came with other rows of this sheet
 		return true
@@ -186,7 +212,10 @@ func (m *matcher) question() *Question {
 			isAnonymous = isAnonymous || row.Identity == "" && row.content.Key == "" && row.DerivedID
 		}
 
-		if item := m.similar[row]; item != nil && q.Line == 0 {
+		item := m.similar[row]
+		q.IsOfEarlierImport = q.IsOfEarlierImport || item != nil && !m.isInOwnList(item)
+
+		if item != nil && q.Line == 0 {
 			q.Line = row.Line
 			q.Changes = differences(item, row.content, m.file.Sets)
 		}

@@ -77,7 +77,9 @@ type File struct {
 	Columns []Column
 	Rows    []Row
 	Skipped int // rows, by Import.Skip
-	Notes   []string
+	// SkippedRows has the Identity of those rows.
+	SkippedRows []string
+	Notes       []string
 	// UniqueColumn is the name of a column that may identify the rows, or "".
 	UniqueColumn string
 	// Unset has the fields that all rows need, and that no column or value sets: the due time, and required arguments.
@@ -87,6 +89,9 @@ type File struct {
 
 	mapping mapping
 }
+
+// HasOneValue reports whether one of Import.Values gives all rows the same text for a field.
+func (f *File) HasOneValue(field string) bool { return len(f.mapping.values[field]) == 1 }
 
 // Sets reports whether a column or a value sets a field, even if a row leaves it empty.
 func (f *File) Sets(field string) bool { return f.mapping.sets(field) }

@@ -68,7 +68,7 @@ func newList(in Import, m mapping) (*list, error) {
 
 	l.seen = make([]map[uint64]bool, len(m.columns))
 	for n, c := range m.columns {
-		if c.Field == "" || c.Field == "name" || c.Field == "key" || isArgument(c.Field) {
+		if slices.Contains([]string{"", "id", "name", "key"}, c.Field) || isArgument(c.Field) {
 			l.seen[n] = map[uint64]bool{}
 		}
 	}
@@ -98,7 +98,7 @@ func (l *list) identify(rows []Row, from sheetRow) {
 		return
 	}
 
-	var cells, named []string
+	var named []string
 	for _, n := range l.identity {
 		c := from.at(n)
 		if err := checkFaults(c); err != nil {
@@ -106,16 +106,14 @@ func (l *list) identify(rows []Row, from sheetRow) {
 			return
 		}
 
-		cells = append(cells, c.untyped())
 		named = append(named, fmt.Sprintf("%s %.60q", l.columnName(n), c.untyped()))
 	}
 
-	if strings.Join(cells, "") == "" {
+	row.Identity = l.identityOf(from)
+	if row.Identity == "" {
 		row.Refusal = api.Errorf(api.Invalid, "identity", "the row has no %s, which identifies it: fill it in, or leave such rows out", l.columnName(l.identity[0]))
 		return
 	}
-
-	row.Identity = rowid.OfRow(l.prefix, cells)
 
 	earlier, isRepeated := l.first[row.Identity]
 	if !isRepeated {
@@ -126,6 +124,19 @@ func (l *list) identify(rows []Row, from sheetRow) {
 	const repeated = "line %d has %s too: give each row its own, or let more columns identify a row"
 	row.Refusal = api.Errorf(api.Invalid, "identity", repeated, rows[earlier].Line, strings.Join(named, " and "))
 	rows[earlier].Refusal = api.Errorf(api.Invalid, "identity", repeated, row.Line, strings.Join(named, " and "))
+}
+
+// identityOf is "" without a list, and if all identifying cells are empty.
+func (l *list) identityOf(from sheetRow) string {
+	var cells []string
+	for _, n := range l.identity {
+		cells = append(cells, from.at(n).untyped())
+	}
+
+	if strings.Join(cells, "") == "" {
+		return ""
+	}
+	return rowid.OfRow(l.prefix, cells)
 }
 
 // columnName returns the name by which findColumn finds a column.

@@ -74,7 +74,7 @@ func (r *importer) mapColumns(header sheetRow) (mapping, error) {
 		return m, err
 	}
 
-	m.assign(chosen, runs.fields)
+	m.assign(chosen, runs.fields, r.in.List != "")
 	r.shareDue(m, runs.fields)
 
 	r.file.Unset = m.unset(runs)
@@ -149,8 +149,8 @@ func findColumn(choice, name string, columns []Column) (int, error) {
 // foldedHead ignores the case, and the line breaks in a cell.
 func foldedHead(head string) string { return strings.ToLower(strings.Join(strings.Fields(head), " ")) }
 
-// assign proposes no field that a choice or a value sets.
-func (m mapping) assign(chosen map[int]string, parameters []api.Parameter) {
+// assign proposes no field that a choice or a value sets. In a list, a column ID is never that of the items.
+func (m mapping) assign(chosen map[int]string, parameters []api.Parameter, isList bool) {
 	for n, field := range chosen {
 		m.columns[n].Field = field
 	}
@@ -158,7 +158,9 @@ func (m mapping) assign(chosen map[int]string, parameters []api.Parameter) {
 	namesFields := slices.ContainsFunc(m.columns, func(c Column) bool { return fieldName(c.Head) == dueField || fieldName(c.Head) == "after" })
 	for n, c := range m.columns {
 		_, isChosen := chosen[n]
-		if proposal := propose(c.Head, namesFields, parameters); !isChosen && !m.sets(proposal) {
+		namesField := namesFields && (!isList || fieldName(c.Head) != "id")
+
+		if proposal := propose(c.Head, namesField, parameters); !isChosen && !m.sets(proposal) {
 			m.columns[n].Field = proposal
 		}
 	}

@@ -85,6 +85,7 @@ func (r *importer) readSheet(ctx context.Context) error {
 		}
 		if l.leavesOut(from) {
 			r.file.Skipped++
+			r.file.SkippedRows = append(r.file.SkippedRows, l.identityOf(from))
 			continue
 		}
 		if merged > 0 {

@@ -82,7 +82,8 @@ func identifyFlag(f file) string {
 	return "--identify " + render.ShellWord(render.Printable(f.UniqueColumn))
 }
 
-// ask keeps an import from doubling rows unasked. A script without a list continues, since it may add to a file each day.
+// ask keeps an import from doubling rows unasked. A script continues, since it may add rows each day, unless its list takes
+// over the items of an earlier import.
 func (o *listOptions) ask(ctx context.Context, s *cmdkit.Session, f file, q *reconcile.Question, isDryRun bool) error {
 	if q == nil || o.choices.NewRows != "" {
 		return nil
@@ -98,7 +99,7 @@ func (o *listOptions) ask(ctx context.Context, s *cmdkit.Session, f file, q *rec
 	switch {
 	case isDryRun:
 		s.Term.Note("%s: %s", doubt, answers)
-	case o.name != "":
+	case o.name != "" && q.IsOfEarlierImport:
 		return input.Usagef("nothing was stored, because %s: %s", doubt, answers)
 	case q.Similar > 0 && s.Term.IsTerminal(s.Term.In):
 		s.Term.Note("%s", doubt)
@@ -113,7 +114,7 @@ func (o *listOptions) ask(ctx context.Context, s *cmdkit.Session, f file, q *rec
 }
 
 func correctingFlags(f file) string {
-	if f.in.Items != nil { // JSON has no columns
+	if f.in.Items != nil || f.in.List != "" { // JSON has no columns
 		return "--new-rows corrections"
 	}
 	return "--list NAME " + identifyFlag(f)
