@@ -1,1 +1,0 @@
-import"./chunk-LB4CDIW4.js";
