@@ -287,7 +287,7 @@ func TestAnImportComparesValuesAndDelays(t *testing.T) {
 
 	const bills = " --function bill --list bills --identify ID"
 	o.run(0, importing("a.csv", "ID,after,amount\n1,1h,1.1\n2,1h,12")+bills, "stored 2 items")
-	o.run(0, importing("a.csv", "ID,after,amount\n1,1h,1.10\n2,1h,12.00")+bills, "2 stored before")
+	o.run(0, importing("a.csv", "ID,after,amount\n1,1h,1.10\n2,1h,1.2E+01")+bills, "2 stored before")
 	o.run(0, importing("a.csv", "ID,after,amount\n1,1h,1.10\n2,30d,12.00")+bills, "1 changed, 1 stored before")
 
 	// A file that asks for a replacement gets a whole one.

@@ -1,11 +1,11 @@
 package reconcile
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json/jsontext"
 	"encoding/json/v2"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -78,9 +78,6 @@ func (c content) hasOwnName() bool {
 	return c.Name != c.target().IDOrName && c.Name != sheet.DefaultName
 }
 
-// trailingZeros matches a number such as 1.10, which a spreadsheet may also write as 1.1.
-var trailingZeros = regexp.MustCompile(`^-?\d+\.\d*0$`)
-
 // argumentsOf returns each value in one form, by data.KEY.
 func argumentsOf(data jsontext.Value) map[string]string {
 	var members map[string]jsontext.Value
@@ -91,8 +88,9 @@ func argumentsOf(data jsontext.Value) map[string]string {
 		_ = value.Format(jsontext.ReorderRawObjects(true)) // it was just read
 		arguments[dataField+key] = string(value)
 
-		if trailingZeros.Match(value) {
-			arguments[dataField+key] = strings.TrimSuffix(strings.TrimRight(string(value), "0"), ".")
+		// A spreadsheet may write 1.1 as 1.10 or 1.1E+00. Whole numbers keep all their digits.
+		if number, err := strconv.ParseFloat(string(value), 64); err == nil && bytes.ContainsAny(value, ".eE") {
+			arguments[dataField+key] = strconv.FormatFloat(number, 'f', -1, 64)
 		}
 	}
 	return arguments
