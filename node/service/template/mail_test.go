@@ -117,6 +117,7 @@ type mailCase struct {
 	want, mailed, mail      string
 
 	faults   map[string][]string // of the server
+	isRerun  bool                // the first finished step is that of an earlier run
 	shortens string              // the timeout of the code that a hang has to outlast
 }
 
@@ -136,6 +137,13 @@ func (c mailCase) check(t *testing.T, function string) {
 	if c.spec != "" { // a rehearsal has no rules
 		f.Code = strings.Replace(f.Code, "def execute(", "def of_rule(", 1) +
 			"\ndef execute(current_user, **data):\n    valstorm.run._spec.update(" + c.spec + ")\n    return of_rule(current_user, **data)\n"
+	}
+	if c.isRerun {
+		f.Code += `
+def attempt(*args, send=attempt, earlier=["run_earlier"]):
+    later, failed, run = send(*args)
+    return later, failed, earlier.pop() if earlier else run
+`
 	}
 
 	got, _ := f.run(t, cmp.Or(c.data, `{"to": "ann@example.com", "text": "Hi"}`))
@@ -189,6 +197,8 @@ func TestMailToAPerson(t *testing.T) {
 		{what: "unknown", ann: "550", want: "refused ann@example.com: .*550"},
 		{what: "a copy is to be tried later", data: toAnn + `"cc": "\"Lee, Bob\" <bob@example.com>; cy@example.com"}`, bob: "451 451", want: "sent to ann.*bob.*cy", mailed: "ann+cy bob", mail: "\nCc: bob@example.com, cy@example.com\n"},
 		{what: "a copy is refused", data: toAnn + `"cc": ["bob@example.com"]}`, bob: "550", want: "refused bob@example.com", mailed: "ann"},
+		{what: "a rerun tries only the refused one", data: toAnn + `"cc": "bob@example.com"}`, ann: "550", isRerun: true, want: "sent to ann", mailed: "bob ann"},
+		{what: "a rerun is refused again", data: toAnn + `"cc": "bob@example.com"}`, ann: "550 551", isRerun: true, want: "refused ann@example.com: 551 no$", mailed: "bob"},
 		{what: "a header in cc", data: toAnn + `"cc": "bob@example.com\nBcc: cy@example.com"}`, want: "cc is not one address"},
 		{
 			what: "attachments beside HTML", data: toAnn + `"html": "<b>Hi</b>"}`, files: `[valstorm.attach("März.csv", b"a\n"), valstorm.attach("a.eml", b"")]`,

@@ -49,10 +49,18 @@ def deliver(mail: EmailMessage, recipients: dict[str, str], test: bool, at_most_
     """
     waiting = list(range(len(recipients)))  # positions, as results are stored and an address may be a secret
     refused: list[str] = []
+    refused_before: list[int] = []  # in the run that this one reruns
     try:
-        while waiting:  # a finished step is not repeated, so a retry leaves out those who have the mail
-            waiting, failed = valstorm.step("send", attempt, mail, recipients, waiting, test, at_most_once)
-            refused += failed
+        while waiting:  # a finished step is not repeated, so a retry or a rerun leaves out those who have the mail
+            waiting, failed, run = valstorm.step("send", attempt, mail, recipients, waiting, test, at_most_once)
+            if run == valstorm.run.id:
+                refused += [error for _, error in failed]
+            else:
+                refused_before += [position for position, _ in failed if position < len(recipients)]
+
+            if not waiting:
+                waiting = refused_before
+                refused_before = []
     except valstorm.StepFailed as error:
         refused.append(error.message)
 
@@ -61,8 +69,8 @@ def deliver(mail: EmailMessage, recipients: dict[str, str], test: bool, at_most_
 
 
 def attempt(mail: EmailMessage, recipients: dict[str, str], waiting: list[int],
-            test: bool, at_most_once: bool) -> tuple[list[int], list[str]]:
-    """Returns the positions to try again, and the errors of those that have failed for good."""
+            test: bool, at_most_once: bool) -> tuple[list[int], list[tuple[int, str]], str]:
+    """Returns the positions to try again, those that have failed for good with their errors, and the run's id."""
     everyone = list(recipients)
     to = [one for position, one in enumerate(everyone) if position in waiting]
 
@@ -80,10 +88,11 @@ def attempt(mail: EmailMessage, recipients: dict[str, str], waiting: list[int],
             raise valstorm.Fail(f"{error}: check the server's log before you rerun this") from None
         raise (valstorm.Fail(error) if test else error) from None  # a person waits for the test
 
-    failed = [f"the mail server refused {answer_for(one)}" for one in answers if one not in later]
-    if failed and len(answers) == len(everyone) and not later:  # a stored step would keep a rerun from sending
-        raise valstorm.Fail("; ".join(failed))
-    return [everyone.index(one) for one in later], failed
+    refused = [one for one in answers if one not in later]
+    failed = [(everyone.index(one), f"the mail server refused {answer_for(one)}") for one in refused]
+    if failed and len(answers) == len(everyone) and not later:  # so that a rerun has no finished step to ask about
+        raise valstorm.Fail("; ".join(error for _, error in failed))
+    return [everyone.index(one) for one in later], failed, valstorm.run.id
 
 
 def send(mail: EmailMessage, to: list[str]) -> dict[str, tuple[int, bytes]]:
