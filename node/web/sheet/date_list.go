@@ -29,13 +29,15 @@ var (
 		`(?:[T ](?:12:00(?::00)? ?AM|0?0:00(?::00)?))?\b`)
 
 	bracketed   = regexp.MustCompile(`^\[[^\]]*\]`)
-	loneNumber  = regexp.MustCompile(`\b\d+\b`)
+	loneNumber  = regexp.MustCompile(`(?i)\b\d+(st|nd|rd|th)?\b`)
 	loneYear    = regexp.MustCompile(`\b\d{4}\b`)
 	weekdayWord = regexp.MustCompile(`(?i)\(?\b(mon|tues?|wed(nes)?|thu(rs?)?|fri|sat(ur)?|sun)(day)?\b[.,)]?`)
 
 	// These may stand between two dates, besides weekdays. Another word may mean a range, as "bis" does.
-	joinsRange  = regexp.MustCompile(`(?i)^\s*(to|until|through|-|–|—|\.\.)\s*$`)
-	joinsList   = regexp.MustCompile(`(?i)^[\s,;|"]*(and|&)?\s*$`)
+	joinsRange = regexp.MustCompile(`(?i)^\s*(to|until|through|-|–|—|\.\.)\s*$`)
+	joinsList  = regexp.MustCompile(`(?i)^[\s,;|"]*(and|&)?\s*$`)
+	// namesRange matches the header of a table whose rows have a first and a last day.
+	namesRange  = regexp.MustCompile(`(?i)\b(from|von|(start|begin|first day)\w*)\b.*\b(to|until|bis|(end|last day)\w*)\b`)
 	betweenWord = regexp.MustCompile(`(?i)\bbetween\b`)
 )
 
@@ -70,6 +72,7 @@ func ReadDateList(text, order string) (DateList, error) {
 		switch {
 		case line == "":
 		case n < first && !loneNumber.MatchString(loneYear.ReplaceAllString(line, "")):
+			r.hasRanges = r.hasRanges || namesRange.MatchString(line)
 			list.Notes = append(list.Notes, fmt.Sprintf("left out the header %.60q", line))
 		default:
 			if err := r.addLine(withoutName(line)); err != nil {
@@ -97,6 +100,8 @@ func withoutName(line string) string {
 type dateListReader struct {
 	forms *columnForms
 	dates map[string]bool
+	// hasRanges says that the header names a start and an end, so two dates in a line are a range.
+	hasRanges bool
 }
 
 func errDates(format string, args ...any) error {
@@ -122,7 +127,7 @@ func (r dateListReader) addLine(line string) error {
 		from := day
 		switch between := weekdayWord.ReplaceAllString(beside[n], ""); {
 		case n == 0:
-		case joinsRange.MatchString(between):
+		case joinsRange.MatchString(between), r.hasRanges && len(found) == 2:
 			from = previous
 		case !joinsList.MatchString(between), betweenWord.MatchString(beside[0]):
 			return errDates(`is not clear: join a range with "to", or give each date a line`)
