@@ -101,7 +101,6 @@ func TestRunCancelReachesAnItemThatHasNotBegun(t *testing.T) {
 	tell(t, map[string]story{"by its key": `
 		item.create {"name":"i","function":"hello","after":"1d","key":"k"} => {"id":"$item"}
 		run.resolve {"key":"k"} => not_found id
-		run.cancel {"id":"$item"} => not_found id
 		bob:run.cancel#1 {"key":"k","reason":"gone"} => {"id":"$run","status":"Canceled","canceled_by":"bob","cancel_reason":"gone"}
 		bob:run.cancel#1 {"key":"k","reason":"gone"} => ={"id":"$run","status":"Canceled"}
 		run.cancel {"id":"$run"} => ={"status":"Canceled"}

@@ -83,6 +83,9 @@ func TestTheIDOfAnItemStandsForItsRun(t *testing.T) {
 		started := r.startBy("item.create", `{"name":"now","function":"hello","after":"0s"}`)
 		started.tell(`run.get {"id":"$r"} => {"id":"` + eventlog.RunOfItem(started.id) + `"}`)
 
+		started.failForGood()
+		started.tell(`run.resolve {"id":"$r"} => {"resolved_by":"admin"}`)
+
 		queued := r.job(r.must("b", "item.create", "", `{"name":"later","function":"hello","after":"1h"}`))
 		_, refusal := r.ask("b", "run.get", "", fmt.Sprintf(`{"name":%q}`, queued.id))
 		if !strings.Contains(fmt.Sprint(refusal), "has not begun: see item.get") {

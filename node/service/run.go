@@ -127,6 +127,10 @@ func (h *runs) resolves(done bool) verb {
 		if strings.HasPrefix(in.ID, api.AttentionPrefix) {
 			return h.dismiss(ctx, r, in.ID, done)
 		}
+		if strings.HasPrefix(in.ID, eventlog.PrefixItem) {
+			in.ID = eventlog.RunOfItem(in.ID)
+		}
+
 		job, err := h.reader.FailedRun(ctx, r.caller(), "id", in.ID)
 		if err != nil {
 			return nil, err
