@@ -33,11 +33,14 @@ const variableOf = (name: string) => /^[a-z_]\w*$/i.test(name) ? "steps." + name
 /** The last wait that has approvers or several answers. */
 export const lastQuestion = (before: Link[]) => before.findLast(({ signals = [], hasApprovers }) => signals.length > (hasApprovers ? 0 : 1))
 
-/** Whether a condition reads how a wait has ended. The data of its signal does not tell that. */
-function readsOutcome(condition: string, { name, signals }: Link): boolean {
+/** What follows each mention of a step in a condition. */
+function readings(condition: string, { name }: Link): string[] {
   const spellings = ["steps." + name, `steps[${quote(name)}]`, `steps[${JSON.stringify(name)}]`]
-  return !!signals && spellings.some(variable => condition.split(variable).slice(1).some(rest => !/^(\w|\.result\??\.data)/.test(rest)))
+  return spellings.flatMap(variable => condition.split(variable).slice(1)).filter(rest => !/^\w/.test(rest))
 }
+
+/** Whether a condition reads how a wait has ended. The data of its signal does not tell that. */
+const readsOutcome = (condition: string, wait: Link) => !!wait.signals && readings(condition, wait).some(rest => !/^\.result\??\.data/.test(rest))
 
 /** own is the branch of the wait itself. */
 function branchesOfWait(wait: Link, before: Link[], own = always): Branch[] {
@@ -93,7 +96,10 @@ export function ignoresAnswer(step: Link, before: Link[]): boolean {
   const at = before.indexOf(question), ofQuestion = branchOf(question, before.slice(0, at))
   const isAlternative = branch !== always && branch.wait === ofQuestion?.wait && branch.key !== ofQuestion?.key
 
-  return !isAlternative && !before.slice(at).some(wait => wait.id === branch.wait || readsOutcome(step.when, wait))
+  const followsAnswer = (other: Link, n: number) => other.id === branch.wait || readsOutcome(step.when, other) ||
+    n > at && readings(step.when, other).length > 0 && !ignoresAnswer(other, before.slice(0, n)) // such as "only if pay has completed"
+
+  return !isAlternative && !before.some((other, n) => n >= at && followsAnswer(other, n))
 }
 
 /** Whether parentheses around a condition enclose all of it. They do not in "a) or (b". */

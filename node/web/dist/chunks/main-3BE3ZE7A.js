@@ -1,1 +1,0 @@
-import"./chunk-ULDWOJKL.js";

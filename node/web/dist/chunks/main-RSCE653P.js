@@ -1,0 +1,1 @@
+import"./chunk-36DOCH5T.js";
