@@ -73,7 +73,6 @@ func TestTheIDOfAnEndedItemLeadsToItsRun(t *testing.T) {
 	u.lists(1)
 
 	u.run(chromedp.Navigate("http://" + p.HTTP + "/runs/" + item.ID))
-	u.click("Open its run")
 	u.sees("hello nobody")
 }
 

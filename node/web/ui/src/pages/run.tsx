@@ -62,7 +62,7 @@ export function RunPage({ id }: { id: string }) {
     <ProgressBar of={run} class="sheet pad" />
     <Waiting run={run} />
     {may("run.list") && <Details run={run} />}
-    {again && <RunAgain id={id} name={titleOf(run)} close={() => setAgain(false)} />}
+    {again && <RunAgain id={run.id} name={titleOf(run)} close={() => setAgain(false)} />}
   </>
 }
 

@@ -1,0 +1,1 @@
+import"./chunk-ZSC3YYJK.js";

@@ -1,1 +1,0 @@
-import"./chunk-36DOCH5T.js";
