@@ -4,6 +4,7 @@ import (
 	"encoding/json/jsontext"
 	"encoding/json/v2"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -46,7 +47,8 @@ func printPreview(s *cmdkit.Session, f file, plan *reconcile.Plan) error {
 	if s.JSON {
 		err = s.Term.PrintAsJSON(map[string]any{"rows": rows, "missing": plan.Missing})
 	} else {
-		err = s.Term.Print(render.Table(previewColumns(f.unit), append(rows, missing...), true))
+		rows = append(rows, missing...)
+		err = s.Term.Print(render.Table(previewColumns(f.unit, rows), rows, true))
 	}
 	if err != nil {
 		return err
@@ -68,12 +70,13 @@ func printPreview(s *cmdkit.Session, f file, plan *reconcile.Plan) error {
 	return nil
 }
 
-func previewColumns(unit string) []render.Column[previewRow] {
+// previewColumns has STATE only if Belfry has an item for some row.
+func previewColumns(unit string, rows []previewRow) []render.Column[previewRow] {
 	field := func(name string) func(previewRow) string {
 		return func(r previewRow) string { return sheet.Row{Item: r.Item}.Field(name) }
 	}
 
-	return []render.Column[previewRow]{
+	columns := []render.Column[previewRow]{
 		{Head: placeHead(unit), Cell: func(r previewRow) string {
 			if r.Line == 0 {
 				return ""
@@ -91,6 +94,11 @@ func previewColumns(unit string) []render.Column[previewRow] {
 		{Head: "KEY", Cell: field("key")},
 		{Head: "DATA", Cell: previewRow.outcome}, // only the last column is wide
 	}
+
+	if !slices.ContainsFunc(rows, func(r previewRow) bool { return r.State != reconcile.New && r.State != reconcile.Refused }) {
+		return slices.Delete(columns, 1, 2)
+	}
+	return columns
 }
 
 func (r previewRow) state() string {
@@ -108,7 +116,7 @@ func (r previewRow) state() string {
 func (r previewRow) outcome() string {
 	switch {
 	case r.Error != nil:
-		return r.Error.Message
+		return "refused: " + r.Error.Message
 	case len(r.Changes) > 0:
 		return describeChanges(r.Changes)
 	}
