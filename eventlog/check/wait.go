@@ -59,7 +59,7 @@ type PassedOn struct {
 	Time time.Time `json:"time"`
 }
 
-// signaled keeps a signal. giver is the job that may have passed it on; nil if there is none.
+// signaled keeps a signal. giver is the job that may have passed it on, or nil.
 func (s *steps) signaled(l, giver *Job, e *Event) {
 	p, x := l.ensureProgress(), signal{Name: e.Data.name(), Data: e.Data.Data, User: e.Actor, Time: e.Time}
 	if from := e.Data.PassedOn; from != nil {

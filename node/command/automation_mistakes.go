@@ -52,7 +52,9 @@ func checkCanEqual(before []eventlog.Step, path []string, text string) error {
 	if at < 0 {
 		return nil
 	}
-	step, wait := variableOf(path[1]), before[at].Wait
+
+	step := variableOf(path[1])
+	wait := before[at].Wait
 	isStatus := slices.Contains([]api.Status{api.Completed, api.Failed, api.Skipped}, api.Status(text))
 	switch part := strings.Join(path[2:], "."); {
 	case part == "" && isStatus:

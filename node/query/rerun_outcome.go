@@ -48,7 +48,7 @@ func latestRerunOrCall(st *projection.State, job *projection.Job, call string) *
 }
 
 // repeatedCall returns the newest run in which a rerun of the caller makes a failed or canceled call again: in the same step,
-// and with the same data. It returns "" if there is none. After a restart, that run has a row of work of its own.
+// and with the same data. It returns "" unless a rerun has made that call. After a restart, that run has its own row of work.
 func repeatedCall(runs samework.Runs, job *projection.Job) string {
 	by := job.Live.CalledBy
 	if by == nil || !isUndone(job) {

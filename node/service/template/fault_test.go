@@ -18,7 +18,7 @@ const (
 	secretPath = "/services/" + secretPart + "%2Fmore?sig=" + secretPart
 )
 
-// What follows an attempt.
+// These say how a run continues after an attempt.
 const (
 	ends    = "it is sent"
 	fails   = "the run fails"

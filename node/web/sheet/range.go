@@ -20,7 +20,7 @@ var (
 	errRange = errors.New("may end with a range of times, or with an offset from UTC: put spaces around the dash of a range, or write seconds before an offset")
 )
 
-// timeRange is a range such as 09:00 - 10:30. The zero value is none.
+// timeRange is a range such as 09:00 - 10:30. It is zero for any other text.
 type timeRange struct {
 	text, start string
 	goesForward bool // as most ranges do, and most times with an offset do not

@@ -51,8 +51,8 @@ Nothing that has run runs again. --dry-run shows what would change.
 
 Without --list, Belfry recognizes a row by its content, so a changed row is a new one.
 
-Each item is stored or refused separately. After a failure, run the same command again: it stores
-what is missing, and nothing twice.
+Each item is stored or refused separately. After a failure, run the same command again: Belfry
+then stores only the missing items.
 
 If an item was due more than a day ago, nothing is stored: its year may be wrong. To run such
 items at once, add --overdue.

@@ -74,7 +74,7 @@ function TokenLogin() {
   }, [])
   const send = (fields: Fields) => logIn({ user: userIdOf(fields.user!) || fields.user!, token: fields.token!.trim() })
   return <>
-    {user && loggedOut.value && <p role="alert">Your session has ended. Log in again to continue. What you have typed is kept if you log in with a token, or {oidc ? "log in" : "open a login link"} in another tab.</p>}
+    {user && loggedOut.value && <p role="alert">Your session has ended. Log in again to continue. The page keeps your input if you log in with a token, or {oidc ? "log in" : "open a login link"} in another tab.</p>}
     {refusal && <p role="alert">Belfry has refused this browser: {refusal}.</p>}
     {failed && <p class="error" role="alert">{failed}</p>}
     {reason === "taken" && identity && <p>Your identity is <code>{identity}</code>.</p>}

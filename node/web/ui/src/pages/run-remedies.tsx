@@ -1,4 +1,4 @@
-// What a user can do about a run that has ended, and what has become of that.
+// The remedies for a run that has ended, such as Rerun and Resolve, and their outcomes.
 import { ask, type Page, type Run } from "../api"
 import { Action, askFirst, count, say, When } from "../parts"
 import { titleOf } from "../title"

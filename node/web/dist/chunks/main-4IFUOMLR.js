@@ -1,0 +1,1 @@
+import"./chunk-HLTTCW2N.js";

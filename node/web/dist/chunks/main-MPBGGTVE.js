@@ -1,1 +1,0 @@
-import"./chunk-ZSC3YYJK.js";
