@@ -18,7 +18,7 @@ func (s *State) Fork() *Fork {
 	view := *s
 	view.definitions = map[eventlog.Entity]*definitions{}
 	for entity, d := range s.definitions {
-		view.definitions[entity] = &definitions{byID: d.byID.fork(), byName: maps.Clone(d.byName), renamed: maps.Clone(d.renamed)}
+		view.definitions[entity] = d.fork()
 	}
 
 	view.triggers = s.triggers.fork()
@@ -101,15 +101,13 @@ func (f *Fork) Name(entity eventlog.Entity, id, name string) {
 	r := newRecord(entity)
 	if old := d.byID.get(id); old != nil {
 		r = old.clone()
-		delete(d.byName, old.Header().Name)
 	}
 
 	r.Header().ID = id
 	r.Header().Name = name
 
 	d.byID.detach(id)
-	d.byID.put(id, r)
-	d.indexNames(id, r)
+	d.put(id, r)
 }
 
 // Vacate lets LimitOf ignore some limits until the next event of a limit. So two limits can exchange functions.

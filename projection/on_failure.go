@@ -1,21 +1,18 @@
 package projection
 
-import (
-	"cmp"
-	"slices"
+import "github.com/belfryhq/belfry/eventlog"
 
-	"github.com/belfryhq/belfry/eventlog"
-)
+// HandledBy lists the functions whose on_failure is a handler, in the order of their ids.
+func (s *State) HandledBy(handler string) (found []*Function) {
+	d := s.definitions[eventlog.EntityFunction]
 
-// WithFailureHandlers lists the functions that have an on_failure, in the order of their ids.
-func (s *State) WithFailureHandlers() (found []*Function) {
-	for _, r := range s.definitions[eventlog.EntityFunction].byID.inMemory() {
-		if f := r.(*Function); f.OnFailure != nil {
-			found = append(found, f)
+	first, _ := d.byHandler.search(handler, "")
+	for _, entry := range d.byHandler[first:] {
+		if entry.key != handler {
+			break
 		}
+		found = append(found, d.byID.get(entry.id).(*Function))
 	}
-
-	slices.SortFunc(found, func(a, b *Function) int { return cmp.Compare(a.ID, b.ID) })
 	return found
 }
 

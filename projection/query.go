@@ -150,13 +150,15 @@ func (s *State) HookOf(user string) *Hook {
 
 // Records lists all functions, users or automations, newest first.
 func (s *State) Records(entity eventlog.Entity) []Record {
-	var list []Record
-	if d := s.definitions[entity]; d != nil {
-		for _, r := range d.byID.inMemory() {
-			list = append(list, r)
-		}
+	d := s.definitions[entity]
+	if d == nil || len(d.byAge) == 0 {
+		return nil
 	}
-	slices.SortFunc(list, newestFirst)
+
+	list := make([]Record, 0, len(d.byAge))
+	for _, entry := range slices.Backward(d.byAge) {
+		list = append(list, d.byID.get(entry.id))
+	}
 	return list
 }
 

@@ -148,9 +148,11 @@ func (d *deployment) findRetained() {
 		}
 	}
 
-	for _, f := range d.after.WithFailureHandlers() {
-		if !unused[f.ID] {
-			needHandlerOf(f)
+	for _, c := range pruned {
+		for _, f := range d.after.HandledBy(c.id) {
+			if !unused[f.ID] {
+				needHandlerOf(f)
+			}
 		}
 	}
 }

@@ -142,13 +142,3 @@ func describeJobFailure(state *projection.State, job *projection.Job, f *project
 	}
 	return failure
 }
-
-// handledBy lists the ids of the functions whose on_failure is the handler.
-func handledBy(state *projection.State, handler string) (ids []string) {
-	for _, f := range state.WithFailureHandlers() {
-		if f.OnFailure.ID == handler {
-			ids = append(ids, f.ID)
-		}
-	}
-	return ids
-}

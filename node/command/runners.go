@@ -31,8 +31,8 @@ type use struct {
 func usesOf(state *projection.State, target string) map[string]use {
 	uses := map[string]use{}
 	targets := leadingTo(state, target)
-	for _, handled := range handledBy(state, target) {
-		targets = append(targets, leadingTo(state, handled)...)
+	for _, handled := range state.HandledBy(target) {
+		targets = append(targets, leadingTo(state, handled.ID)...)
 	}
 
 	for _, target := range targets {

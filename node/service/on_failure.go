@@ -13,7 +13,7 @@ import (
 func (ch *changer) handlerNote(r *request, f *api.Function) string {
 	var handlers, handled []*projection.Function
 	_ = ch.scheduler.Look(func(st *projection.State) { // it is stored, with or without a note
-		handled = slices.DeleteFunc(st.WithFailureHandlers(), func(other *projection.Function) bool { return other.OnFailure.ID != f.ID })
+		handled = st.HandledBy(f.ID)
 		if f.OnFailure != nil {
 			handlers = append(handlers, st.FunctionByRef(f.OnFailure.ID, true))
 		}

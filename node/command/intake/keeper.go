@@ -35,9 +35,8 @@ type Keeper struct {
 	missedKey atomic.Bool // Key has returned nil
 
 	// Only Follow uses these.
-	state           *projection.State
-	secretChanges   uint64
-	functionChanges uint64
+	state         *projection.State
+	secretChanges uint64
 }
 
 // storedSecrets are those of one moment.
@@ -68,18 +67,11 @@ func (k *Keeper) Follow(state *projection.State) {
 		k.secrets.Store(&storedSecrets{all: state.Secrets(), keyIDs: state.SecretKeys()})
 	}
 
-	if isNew || state.FunctionChanges() != k.functionChanges {
-		k.functionChanges = state.FunctionChanges()
-		k.declared.Store(slices.ContainsFunc(state.Records(eventlog.EntityFunction), declaresConfidential))
-	}
+	k.declared.Store(state.HasConfidential())
 }
 
 // ExpectConfidential notes that an executor has a task with confidential arguments, which may be sent before it has a function.
 func (k *Keeper) ExpectConfidential() { k.expected.Store(true) }
-
-func declaresConfidential(r projection.Record) bool {
-	return len(r.(*projection.Function).Confidential) > 0
-}
 
 // mask returns the stored secrets that this node can decrypt. The first caller after a change decrypts them.
 func (k *Keeper) mask() secretmask.Mask {
