@@ -7,6 +7,7 @@ import (
 	"maps"
 	"reflect"
 	"strings"
+	"sync"
 )
 
 // A record is a function, a trigger, an item, an automation or a user. A struct such as
@@ -153,6 +154,10 @@ func changedMember(before, after reflect.Value) ([]byte, error) {
 		return member(after)
 	}
 
+	if reflect.DeepEqual(before.Interface(), after.Interface()) { // most fields stay, and writing them costs more
+		return nil, nil
+	}
+
 	from, err := member(before)
 	if err != nil {
 		return nil, err
@@ -186,13 +191,22 @@ type jsonField struct {
 	index []int
 }
 
+// fieldsByType has the results of fieldsOf, which never change. Finding them takes longer than an update itself.
+var fieldsByType sync.Map
+
 func fieldsOf(t reflect.Type) []jsonField {
+	if known, ok := fieldsByType.Load(t); ok {
+		return known.([]jsonField)
+	}
+
 	var fields []jsonField
 	for _, f := range reflect.VisibleFields(t) {
 		if name, _, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" {
 			fields = append(fields, jsonField{name, f.Index})
 		}
 	}
+
+	fieldsByType.Store(t, fields)
 	return fields
 }
 
