@@ -6,6 +6,7 @@ import (
 	"encoding/json/v2"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -98,11 +99,29 @@ func (d *deploy) store(ctx context.Context, commits [][]group, stored func([]*Ch
 	return nil
 }
 
+// partChangesMin is the number of changes up to which a part is always tried. A few large changes say nothing about the others.
+const partChangesMin = 100
+
 // inHalves sends groups together, or in parts that Belfry does not find too large.
 func inHalves(groups []group, send func([]group) error) error {
-	err := send(groups)
-	if !api.Is(err, api.TooLarge) || len(groups) == 0 {
-		return err
+	h := halver{send: send, changesMax: math.MaxInt}
+	return h.sendAll(groups)
+}
+
+// halver is one call of inHalves.
+type halver struct {
+	send func([]group) error
+	// changesMax keeps it from sending parts that are about as large as a refused one. A refusal costs Belfry a whole decision.
+	changesMax int
+}
+
+func (h *halver) sendAll(groups []group) error {
+	if changes := len(slices.Concat(groups...)); changes <= h.changesMax || len(groups) == 1 {
+		err := h.send(groups)
+		if !api.Is(err, api.TooLarge) || len(groups) == 0 {
+			return err
+		}
+		h.changesMax = max(changes*3/4, partChangesMin)
 	}
 
 	if len(groups) == 1 {
@@ -111,10 +130,10 @@ func inHalves(groups []group, send func([]group) error) error {
 			describe(first.Kind, first.Name), len(groups[0])-1)}
 	}
 
-	if err := inHalves(groups[:len(groups)/2], send); err != nil {
+	if err := h.sendAll(groups[:len(groups)/2]); err != nil {
 		return err
 	}
-	return inHalves(groups[len(groups)/2:], send)
+	return h.sendAll(groups[len(groups)/2:])
 }
 
 func (d *deploy) ask(ctx context.Context, changes []*Change, dryRun bool) (response api.Deployed, _ error) {
@@ -174,14 +193,18 @@ func (d *deploy) assumptions(changes []*Change) (assumed []api.Assumed) {
 	}
 
 	isPruned := func(id string) bool { return own[id] != nil && own[id].Action == Delete }
+
+	// Most parts of a large deploy prune no target. Each would else read the references of all other changes.
+	prunesTarget := slices.ContainsFunc(changes, func(c *Change) bool { return c.stage() == stageLast })
+
 	for _, c := range d.all {
 		switch {
 		case own[c.ID] != nil, c.Stays != "":
-		case isPruned(c.droppedHandler()):
+		case prunesTarget && isPruned(c.droppedHandler()):
 			assumed = append(assumed, api.Assumed{Kind: c.Kind, ID: c.ID, Name: c.Name, DropsOnFailure: true})
 		case c.Action == Create && needed[c.ID], c.storesFunction() && c.losesName():
 			assumed = append(assumed, api.Assumed{Kind: c.Kind, ID: c.ID, Name: c.Name})
-		case c.Kind == eventlog.EntityRule && c.Action == Delete, c.startsWork() && slices.ContainsFunc(targets(c.oldFields()), isPruned):
+		case c.Kind == eventlog.EntityRule && c.Action == Delete, prunesTarget && c.startsWork() && slices.ContainsFunc(targets(c.oldFields()), isPruned):
 			assumed = append(assumed, api.Assumed{Kind: c.Kind, ID: c.ID})
 		}
 	}
@@ -206,7 +229,7 @@ func (d *deploy) takeDryRun(changes []*Change, response api.Deployed) error {
 	}
 
 	for _, impact := range d.withPlannedCode(changes, response.Impacts) {
-		c := withID(d.all, impact.ID)
+		c := withID(impact.ID, changes, d.all)
 		c.addImpact(impact)
 
 		if impact.Hazard != "" && !slices.Contains(d.allow, impact.Hazard) {
@@ -226,13 +249,18 @@ func takeStored(changes []*Change, response api.Deployed) {
 	}
 
 	for _, impact := range response.Impacts {
-		withID(changes, impact.ID).addImpact(impact)
+		withID(impact.ID, changes).addImpact(impact)
 	}
 }
 
-func withID(changes []*Change, id string) *Change {
-	n := slices.IndexFunc(changes, func(c *Change) bool { return c.ID == id })
-	return changes[max(n, 0)]
+// withID searches lists in their order. If none has the id, it returns the first change of the last list.
+func withID(id string, lists ...[]*Change) *Change {
+	for _, changes := range lists {
+		if n := slices.IndexFunc(changes, func(c *Change) bool { return c.ID == id }); n >= 0 {
+			return changes[n]
+		}
+	}
+	return lists[len(lists)-1][0]
 }
 
 func (c *Change) addImpact(impact api.Impact) {

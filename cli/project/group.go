@@ -189,6 +189,10 @@ func (s *sets) joinTriggers() {
 		for _, successor := range starting[best] {
 			s.join(c.ID, successor.ID)
 		}
+
+		if len(starting[best]) > 1 {
+			starting[best] = starting[best][:1] // they are one set now
+		}
 	}
 }
 

@@ -2,6 +2,7 @@ package project
 
 import (
 	"encoding/json/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -54,5 +55,33 @@ func TestADeployIsSplitOnlyBetweenRecordsThatDoNotAffectEachOther(t *testing.T) 
 	const want = "fresh from+to wide+narrow old+successor other closed+days moved alone gone+late+feeds"
 	if strings.Join(got, " ") != want {
 		t.Errorf("got %v, want %s", got, want)
+	}
+}
+
+func TestALargeDeployIsNotRefusedAgainAtEachPart(t *testing.T) {
+	const fitting = 400
+
+	var groups []group
+	for range 5000 {
+		groups = append(groups, group{new(Change)})
+	}
+
+	var accepted []group
+	refusals := 0
+	err := inHalves(groups, func(part []group) error {
+		if len(part) > fitting {
+			refusals++
+			return api.Errorf(api.TooLarge, "changes", "too large")
+		}
+
+		accepted = append(accepted, part...)
+		return nil
+	})
+
+	if err != nil || !slices.EqualFunc(accepted, groups, slices.Equal) {
+		t.Errorf("%d of %d groups were sent in their order, with the error %v", len(accepted), len(groups), err)
+	}
+	if refusals != 4 { // 5,000, 2,500, 1,250 and 625
+		t.Errorf("%d parts were refused, want one of each size", refusals)
 	}
 }
