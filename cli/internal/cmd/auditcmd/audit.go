@@ -65,7 +65,7 @@ func auditEvents() cmdkit.Command {
 			bind.String(&opts.verbs, "verbs", "only events of these kinds, such as `created,paused`"),
 			bind.Bool(&opts.request.Upkeep, "upkeep", "include the events that Belfry writes when it prunes history, such as restated"),
 			bind.Bool(&opts.request.Newest, "newest", "list the newest events first"),
-			bind.OptionalInt(&opts.request.Limit, "limit", "at most `N` events on a page, up to 1000").DefaultText("100"),
+			bind.OptionalInt(&opts.request.Limit, "limit", "at most `N` events on a page, up to 1000").DefaultText("100, or 1000 with --all"),
 			bind.Bool(&opts.all, "all", "fetch all pages"),
 		),
 		Run: opts.run,
@@ -77,6 +77,10 @@ func (o *eventsOptions) run(ctx context.Context, s *cmdkit.Session) (err error) 
 	if o.verbs != "" {
 		in.Verbs = strings.Split(o.verbs, ",")
 	}
+	if o.all && in.Limit == nil {
+		in.Limit = new(api.PageMax) // the node reads a whole commit for each page, and one may have a thousand events
+	}
+
 	in.ID, err = auditID(ctx, s, in.Entity, in.ID)
 	if err != nil {
 		return err
@@ -88,10 +92,8 @@ func (o *eventsOptions) run(ctx context.Context, s *cmdkit.Session) (err error) 
 			return err
 		}
 
-		for _, event := range page.Events {
-			if err := printEvent(s, event); err != nil {
-				return err
-			}
+		if err := printEvents(s, page.Events...); err != nil {
+			return err
 		}
 		shown += len(page.Events)
 
@@ -180,7 +182,7 @@ func tail(ctx context.Context, s *cmdkit.Session, in api.AuditEvents) error {
 		in.After = strconv.FormatUint(status.Stream.LastSeq, 10)
 	}
 
-	err = c.FollowAudit(ctx, in, func(event jsontext.Value) error { return printEvent(s, event) })
+	err = c.FollowAudit(ctx, in, func(event jsontext.Value) error { return printEvents(s, event) })
 	if errors.Is(err, context.Canceled) {
 		return nil // the user pressed Ctrl-C
 	}
@@ -190,25 +192,44 @@ func tail(ctx context.Context, s *cmdkit.Session, in api.AuditEvents) error {
 // dataWidthMax bounds the data of an event in a line, in characters.
 const dataWidthMax = 80
 
-func printEvent(s *cmdkit.Session, raw jsontext.Value) error {
+// printEvents prints a line for each event, all in one write.
+func printEvents(s *cmdkit.Session, events ...jsontext.Value) error {
+	lineOf := eventLine
 	if s.JSON {
-		if err := raw.Compact(render.Lenient()); err != nil {
-			return err
-		}
-		return s.Term.PrintJSON(raw)
+		lineOf = eventJSON
 	}
+
+	var lines []string
+	for _, event := range events {
+		line, err := lineOf(event)
+		if err != nil {
+			return cmp.Or(s.Term.Print(lines...), err)
+		}
+		lines = append(lines, line)
+	}
+	return s.Term.Print(lines...)
+}
+
+func eventJSON(raw jsontext.Value) (string, error) {
+	err := raw.Compact(render.Lenient())
+	return string(raw) + "\n", err
+}
+
+func eventLine(raw jsontext.Value) (string, error) {
 	e, err := render.Decode[api.Event](raw)
 	if err != nil {
-		return err
+		return "", err
 	}
+
 	data := cmp.Or(describe.StepEvent(e), string(e.Data))
 	if e.Type.Entity() == eventlog.EntityMessage {
 		if sent, err := render.Decode[eventlog.MessageSent](e.Data); err == nil {
 			data = describe.Message(sent)
 		}
 	}
+
 	// Fixed widths, because tail prints line by line.
-	return s.Term.Print(fmt.Sprintf("%s  %8d  %-22s  %-30s  %-12s  %s\n",
+	return fmt.Sprintf("%s  %8d  %-22s  %-30s  %-12s  %s\n",
 		e.Time, e.Seq, render.Printable(strings.TrimPrefix(string(e.Type), "belfry.")), render.Truncate(e.Subject, render.CellWidthMax),
-		render.Truncate(e.Actor, render.CellWidthMax), render.Truncate(data, dataWidthMax)))
+		render.Truncate(e.Actor, render.CellWidthMax), render.Truncate(data, dataWidthMax)), nil
 }
