@@ -7,6 +7,7 @@ testing/internal/timecases: change the grammar there first.
 from __future__ import annotations
 
 import re
+from functools import lru_cache
 
 TYPE_CHECKING = False  # a worker starts without datetime
 if TYPE_CHECKING:
@@ -45,6 +46,7 @@ _CLOCK = (
 )
 
 
+@lru_cache(maxsize=256)  # each replay of a loop reads the same few again
 def parse_duration(text: str) -> int:
     """Returns milliseconds, rounded up. Raises ValueError, also for a negative duration. The caller sets a maximum."""
     short = _without_words(text)

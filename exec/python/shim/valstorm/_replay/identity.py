@@ -47,6 +47,9 @@ def id_of(record: Any) -> Any:
 
 def attributes_of(value: Any) -> dict[str, Any]:
     """Unlike vars, it runs no code of a lazy object."""
+    if type(value) in _PLAIN:  # most elements of loops; getattr_static is slow
+        return {}
+
     descriptor = getattr_static(value, "__dict__", None)
     if issubclass(type(value), type) or type(descriptor) not in (GetSetDescriptorType, MemberDescriptorType):
         return {}

@@ -114,6 +114,8 @@ class Order:
             self._skipped.discard(number)
             self._left.pop(number, None)
             own = self.waiting.pop(number, None)
+            if not self.waiting:
+                return
 
             turns = sorted(self.waiting)
             of_loop = (n for n in turns if own and self.waiting[n].loop is own.loop)
