@@ -47,8 +47,8 @@ class Processes:
             os.chown(self.dir, account.pw_uid, account.pw_gid)
             self._options.update(user=account.pw_uid, group=account.pw_gid, extra_groups=[])
 
-    def start(self, command: list[str], ready: str) -> None:
-        """Returns when the program has printed `ready`."""
+    def start(self, command: list[str], ready: str) -> int:
+        """Returns the program's pid when it has printed `ready`."""
         log = self.dir / f"{len(self._programs)}.log"
         with log.open("wb") as out:
             try:
@@ -60,6 +60,12 @@ class Processes:
         waiting.until(lambda: ready in log.read_text() or program.poll() is not None, START_SECONDS_MAX)
         if ready not in log.read_text():
             sys.exit(f"{shlex.join(command)} did not start:\n{log.read_text()[-2000:]}")
+        return program.pid
+
+    def start_with_pipes(self, command: list[str]) -> subprocess.Popen[bytes]:
+        program = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0, **self._options)
+        self._programs.append(program)
+        return program
 
     def run(self, command: list[str], stdin: str = "") -> str:
         """Returns the output of a program that is no part of the measured system."""
@@ -79,11 +85,7 @@ class Processes:
 
     def sample_memory(self) -> None:
         began = time.thread_time()
-        kib = 0
-        for pid in self._pids():
-            with suppress(OSError, IndexError):  # the process has ended
-                kib += int(Path(f"/proc/{pid}/smaps_rollup").read_text().split("\nPss:")[1].split()[0])
-        self.peak_pss_mib = max(self.peak_pss_mib, kib // 1024)
+        self.peak_pss_mib = max(self.peak_pss_mib, pss_kib(self._pids()) // 1024)
 
         cost = time.thread_time() - began
         self._next_sample = time.monotonic() + max(SAMPLE_SECONDS_MIN, cost / SAMPLING_SHARE_MAX)
@@ -109,6 +111,14 @@ class Processes:
     def _pids(self) -> list[int]:
         pids = [program.pid for program in self._programs if program.returncode is None]
         return pids + [descendant for pid in pids for descendant in descendants(pid)]
+
+
+def pss_kib(pids: list[int]) -> int:
+    kib = 0
+    for pid in pids:
+        with suppress(OSError, IndexError):  # the process has ended
+            kib += int(Path(f"/proc/{pid}/smaps_rollup").read_text().split("\nPss:")[1].split()[0])
+    return kib
 
 
 def descendants(pid: int) -> list[int]:
