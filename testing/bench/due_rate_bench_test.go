@@ -12,8 +12,8 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-// BenchmarkSteady measures the processor time of a run, with Python, while runs are due at a steady rate.
-func BenchmarkSteady(b *testing.B) {
+// BenchmarkDueAtARate measures the processor time of a run, with Python, while runs are due at a steady rate.
+func BenchmarkDueAtARate(b *testing.B) {
 	const seconds = 10
 	useDefaultCollector(b)
 	for _, rate := range []int{500, 2000} {
