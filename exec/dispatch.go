@@ -106,6 +106,7 @@ func (w *workload) scale(r reading, now time.Time) {
 
 	w.measured = now
 	w.asyncWorkers = asyncWorkers(w.cfg.Slots, r.memory)
+	w.affordable = max(0, slotsIn(r.memory.Available-r.memory.Total/reservedPart, commonSlotBytes))
 	if !w.occupancy.automatic {
 		return
 	}
@@ -119,4 +120,13 @@ func (w *workload) scale(r reading, now time.Time) {
 	if after.Common != before.Common || after.Spare != before.Spare || inUse && after.Dedicated != before.Dedicated {
 		w.announceSoon()
 	}
+}
+
+// standby is the offer of standby slots. It is 0 while long runs fill the slots, since no commit is why others wait then. The
+// caller holds the lock.
+func (w *workload) standby(now time.Time) int {
+	if long, _ := w.occupancy.long(now); long >= w.occupancy.base {
+		return 0
+	}
+	return min(w.app.Standby(), w.affordable)
 }

@@ -70,6 +70,8 @@ func TestInvalidConfigsAreRejected(t *testing.T) {
 // fakeApp is a runtime with one task.
 type fakeApp struct{ *fakeRuntime }
 
+func (fakeApp) Standby() int { return 2 }
+
 func (fakeApp) Tasks() *wire.App { return wire.NewApp("shop", []string{"default"}, []string{"add"}) }
 
 func (fakeApp) TasksChanged() <-chan struct{} { return nil }

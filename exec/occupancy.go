@@ -27,6 +27,8 @@ type occupancy struct {
 	base int
 	// automatic is false with fixed slots. Then all runs use the base slots.
 	automatic bool
+	// standby slots come on top of fixed ones: see wire.Heartbeat.Standby. An application may have them.
+	standby int
 
 	busy       map[*slot]struct{}
 	byFunction map[string]*functionSlots // only functions with busy slots
@@ -47,7 +49,7 @@ func (o *occupancy) admits(r *wire.Run, limit wire.AutoSlots) bool {
 		return true
 	}
 	if !o.automatic {
-		return len(o.busy) < o.base
+		return len(o.busy) < o.base || r.Start == wire.StartAtOnce && len(o.busy) < o.base+o.standby
 	}
 
 	free := limit.Common - o.common()

@@ -14,6 +14,10 @@ const reservedBytesMax = 4 << 10
 
 // reserve takes the next attempts out of the queue while they are like the given one. They count as queued until they begin.
 func (w *workload) reserve(like *wire.RunSpec, most int) (reserved []*attempt) {
+	if like.Start == wire.StartAtOnce { // such attempts have slots of their own, and must not wait behind this one
+		return nil
+	}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for a := w.attempts.head(); a != nil && len(reserved) < most; a = w.attempts.head() {

@@ -25,6 +25,8 @@ type Runtime interface {
 // application is a Runtime that runs the tasks of an installed application. It replaces Config.Pool and Config.Slots.
 type application interface {
 	Slots() int
+	// Standby is how many runs with wire.StartAtOnce it can execute beyond its slots. It is highest at first.
+	Standby() int
 	Tasks() *wire.App
 	TasksChanged() <-chan struct{}
 	Relay(ctx context.Context, sender OutboxSender)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"os"
-	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -46,7 +45,8 @@ type App struct {
 var _ exec.Runtime = (*App)(nil)
 
 // LoadApp imports an application for the executor with this name. With 0 slots, the application chooses their number, or
-// else there is one for each processor. Of cfg, only Python, Env, Secrets, MixedSecrets, StopMax, ExitMax and Logger apply.
+// else there is one for each processor, with standby slots.
+// Of cfg, only Python, Env, Secrets, MixedSecrets, StopMax, ExitMax and Logger apply.
 //
 // After an exception, the traceback follows the first line of the error. So it does for Start and Reload.
 func LoadApp(ctx context.Context, cfg Config, app AppConfig, executor string, slots int) (*App, error) {
@@ -68,11 +68,17 @@ func LoadApp(ctx context.Context, cfg Config, app AppConfig, executor string, sl
 		return nil, err
 	}
 
-	slots = cmp.Or(slots, max(first.parent.hello.App.Workers, 0), runtime.NumCPU())
-	a := &App{
-		cfg: cfg, app: app, releases: releases, executor: executor, workers: newAppWorkers(cfg, slots, first),
-		life: lifecycle.New(), changed: make(chan struct{}, 1),
+	slots = cmp.Or(slots, max(first.parent.hello.App.Workers, 0))
+	standby := 0
+	if slots == 0 {
+		slots = cfg.processors
+		standby = standbyFor(slots)
 	}
+
+	a := &App{
+		cfg: cfg, app: app, releases: releases, executor: executor, life: lifecycle.New(), changed: make(chan struct{}, 1),
+	}
+	a.workers = newAppWorkers(cfg, slots, standby, first, a.announce)
 	a.sentry = newSentryReports(cfg.Logger, a.startReporter)
 	a.loops = newLoopPool(cfg, a.sentry, a.startLoopWorker, func() {})
 	a.memory = a.loops.memory
@@ -97,8 +103,11 @@ func (a *App) start(ctx context.Context, g *generation) error {
 // Version returns the version of Python.
 func (a *App) Version() string { return a.workers.generation().parent.hello.Python }
 
-// Slots returns the most workers that exist at a time.
+// Slots returns the most workers that exist at a time, beside those of Standby.
 func (a *App) Slots() int { return cap(a.workers.places) }
+
+// Standby returns how many further workers start if there are more calls of Run than slots.
+func (a *App) Standby() int { return a.workers.standbyOffer() }
 
 // Tasks returns wire.Heartbeat.App. It has no tasks while workers cannot start, so that runs wait or go elsewhere.
 func (a *App) Tasks() *wire.App {
@@ -115,7 +124,7 @@ func (a *App) Tasks() *wire.App {
 	return offer
 }
 
-// TasksChanged gets a value when Tasks may have changed.
+// TasksChanged gets a value when Tasks or Standby may have changed.
 func (a *App) TasksChanged() <-chan struct{} { return a.changed }
 
 // Reload imports the application again, with these values in place of Config.Env and Config.Secrets. It follows the links

@@ -42,6 +42,9 @@ func (a *App) Run(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks) wi
 		return a.runOnLoop(ctx, spec, do)
 	}
 
+	a.workers.runs.Add(1)
+	defer a.workers.runs.Add(-1)
+
 	for began := time.Now(); ; {
 		w, found := a.workerFor(ctx, spec)
 		if !found {

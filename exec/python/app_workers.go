@@ -5,32 +5,39 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
-// appWorkers are the workers of an application. Each serves all tasks, and waits for runs without a time limit.
-// Its methods are safe for concurrent use.
+// appWorkers are the workers of an application. Each serves all tasks. Those of the slots wait for runs without a time
+// limit. Its methods are safe for concurrent use.
 type appWorkers struct {
 	cfg     Config
 	census  *census
 	places  chan struct{}  // holds a value for each process, until that is dead
 	idle    chan appWorker // of the current generation; sent to with mu held
 	exiting sync.WaitGroup // retired workers
+	runs    atomic.Int64   // in progress, with or without a worker
 
 	mu      sync.Mutex
 	current *generation
+	standby standby
 	closed  bool
 }
 
 type appWorker struct {
 	*worker
 	generation *generation
+	isStandby  bool
 }
 
-func newAppWorkers(cfg Config, slots int, first *generation) *appWorkers {
-	return &appWorkers{cfg: cfg, census: newCensus(), places: make(chan struct{}, slots), idle: make(chan appWorker, slots), current: first}
+func newAppWorkers(cfg Config, slots, standbySlots int, first *generation, announce func()) *appWorkers {
+	return &appWorkers{
+		cfg: cfg, census: newCensus(), places: make(chan struct{}, slots), idle: make(chan appWorker, slots+standbySlots),
+		current: first, standby: standby{places: make(chan struct{}, standbySlots), announce: announce},
+	}
 }
 
 func (s *appWorkers) generation() *generation {
@@ -41,28 +48,37 @@ func (s *appWorkers) generation() *generation {
 
 // take returns an idle worker, or else a new one. The caller passes it to put or discard.
 func (s *appWorkers) take(ctx context.Context) (appWorker, error) {
+	beyondSlots := s.runs.Load() > int64(cap(s.places))
+	if beyondSlots {
+		s.keepStandby()
+	}
+
 	select {
 	case w := <-s.idle:
 		return w, nil
 	default:
 	}
 
+	if beyondSlots {
+		defer s.awaitStandby()()
+	}
+
 	select {
 	case w := <-s.idle:
 		return w, nil
 	case s.places <- struct{}{}:
-		return s.start(ctx)
+		return s.start(ctx, s.places)
 	case <-ctx.Done():
 		return appWorker{}, context.Cause(ctx)
 	}
 }
 
-// start forks a worker for the caller's place.
-func (s *appWorkers) start(ctx context.Context) (appWorker, error) {
+// start forks a worker for the place that the caller has taken among these.
+func (s *appWorkers) start(ctx context.Context, places chan struct{}) (appWorker, error) {
 	g := s.join()
 	free := func() {
 		g.workers.Done()
-		<-s.places
+		<-places
 	}
 
 	w, err := g.startWorker(ctx, s.cfg, workerKey{level: LevelNone}, free)
@@ -71,7 +87,7 @@ func (s *appWorkers) start(ctx context.Context) (appWorker, error) {
 	}
 
 	w.startedFor = s.census.add(workerKey{})
-	return appWorker{w, g}, nil
+	return appWorker{worker: w, generation: g, isStandby: places != s.places}, nil
 }
 
 // join adds a worker to the count of the current generation, and returns that.
@@ -115,7 +131,7 @@ func (g *generation) startWorker(ctx context.Context, cfg Config, key workerKey,
 	return w, nil
 }
 
-// put lets a worker wait for the next run, unless it has an earlier import.
+// put lets a worker wait for the next run, unless it has an earlier import or is no longer needed.
 func (s *appWorkers) put(w appWorker) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -124,7 +140,9 @@ func (s *appWorkers) put(w appWorker) {
 	case s.closed:
 		s.discard(w, wire.ColdIdle)
 	case w.generation != s.current:
-		s.retire(w)
+		s.retire(w, wire.ColdReload)
+	case w.isStandby && !s.standby.needed:
+		s.retire(w, wire.ColdIdle)
 	default:
 		s.idle <- w
 	}
@@ -143,6 +161,7 @@ func (s *appWorkers) replace(next *generation) {
 
 	close(s.current.replaced)
 	s.current = next
+	s.standby.failed = false
 	s.retireIdle()
 }
 
@@ -179,14 +198,14 @@ func (s *appWorkers) retireIdle() {
 	for {
 		select {
 		case w := <-s.idle:
-			s.retire(w)
+			s.retire(w, wire.ColdReload)
 		default:
 			return
 		}
 	}
 }
 
-func (s *appWorkers) retire(w appWorker) {
-	s.census.remove(workerKey{}, wire.ColdReload)
+func (s *appWorkers) retire(w appWorker, reason wire.ColdReason) {
+	s.census.remove(workerKey{}, reason)
 	s.exiting.Go(w.exit)
 }

@@ -104,6 +104,8 @@ type Config struct {
 	// Logger gets warnings, such as that a worker ended by itself, and the output that belongs to no run.
 	// Defaults to slog.Default().
 	Logger *slog.Logger
+
+	processors int // tests replace the machine's number
 }
 
 // SettingError is an error of New that lasts until somebody changes the Config, or what it names on this machine.
@@ -118,6 +120,9 @@ func (e *SettingError) Unwrap() error { return e.Err }
 func (c Config) WithDefaults() Config {
 	if c.Python == "" {
 		c.Python = "python3"
+	}
+	if c.processors == 0 {
+		c.processors = runtime.NumCPU()
 	}
 	if c.Idle == 0 {
 		c.Idle = max(16, 4*runtime.NumCPU())

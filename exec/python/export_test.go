@@ -31,3 +31,12 @@ func (r *Runtime) FakeMemoryClock(step time.Duration) {
 
 // ErrTimeout makes a run time out, as the cause for which its context ends.
 var ErrTimeout = errTimeout
+
+// WithProcessors returns c for a machine with so many processors.
+func (c Config) WithProcessors(n int) Config {
+	c.processors = n
+	return c
+}
+
+// RetireStandby acts as if Config.IdleFor had passed without runs beyond the slots.
+func (a *App) RetireStandby() { a.workers.retireStandby() }

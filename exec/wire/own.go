@@ -69,6 +69,6 @@ func (s *RunSpec) Like(other *RunSpec) bool {
 		s.RunsPerWorker == other.RunsPerWorker && s.BeganEarlier == other.BeganEarlier && s.Confidential == other.Confidential && s.EncryptsData == other.EncryptsData &&
 		slices.Equal(s.RetryOn, other.RetryOn) && slices.Equal(s.NoRetryOn, other.NoRetryOn) && bytes.Equal(s.Failure, other.Failure) &&
 		s.MayRedeliver == other.MayRedeliver && s.AppDigest == other.AppDigest && slices.Equal(s.OtherVersions, other.OtherVersions) &&
-		s.KeepWorker == other.KeepWorker && s.StepTries == other.StepTries && s.KillAfterMS == other.KillAfterMS &&
+		s.Start == other.Start && s.KeepWorker == other.KeepWorker && s.StepTries == other.StepTries && s.KillAfterMS == other.KillAfterMS &&
 		s.Limit == other.Limit && s.Recalled == other.Recalled && s.EncryptsResults == other.EncryptsResults && slices.Equal(s.Secrets, other.Secrets)
 }

@@ -213,6 +213,8 @@ type Choice struct {
 	// Takes is how long the attempts of its line took of late. Known is false if that says nothing about this one.
 	Takes time.Duration
 	Known bool
+	// AtOnce says that the run must not wait on its executor. The scheduler sets it.
+	AtOnce bool
 	// Short says that the run is expected to end within a few seconds.
 	Short bool
 	// Slots and RunsPerWorker are the settings of its function.

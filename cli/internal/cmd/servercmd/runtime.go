@@ -73,7 +73,7 @@ func (o *workerOptions) flags() bind.Flags {
 
 func slotsFlag(field *int) bind.Flag {
 	return bind.Int(field, "slots", "execute at most `N` runs at a time; 0 chooses a number for this machine, and adds slots while long runs occupy them; "+
-		"with --app also the number of its workers, where 0 means its own setting, or one for each processor").DefaultText("0")
+		"with --app also the number of its workers, where 0 means its own setting, or one for each processor and more for short tasks").DefaultText("0")
 }
 
 func readIdleWorkers(v bind.Value) (*int, error) {
