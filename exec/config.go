@@ -39,6 +39,9 @@ const (
 	flushMax = 5 * time.Second
 )
 
+// BaseSlotsMin is the least default for the base of automatic slots, so that runs that wait overlap on a small machine too.
+const BaseSlotsMin = 4
+
 // Config of an Executor.
 type Config struct {
 	// Prefix of the subjects. It must be the node's. Defaults to wire.DefaultPrefix.
@@ -97,7 +100,7 @@ func (c Config) WithDefaults() Config {
 		c.Pool = "default"
 	}
 	if c.Slots == 0 {
-		c.Slots = cmp.Or(c.BaseSlots, max(4, runtime.NumCPU()))
+		c.Slots = cmp.Or(c.BaseSlots, max(BaseSlotsMin, runtime.NumCPU()))
 		c.defaultSlots = c.Slots
 	}
 	for _, d := range []struct {

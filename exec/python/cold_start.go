@@ -37,7 +37,7 @@ func (c *census) keyOf(key workerKey) censusKey {
 	key.variables = nil // the workers after a reload succeed those before it
 	exact := maphash.Comparable(c.seed, key)
 
-	key.user = ""
+	key.user = "\x00" // no user has this id, and a shared worker has ""
 	return censusKey{exact, maphash.Comparable(c.seed, key)}
 }
 
@@ -61,6 +61,14 @@ func (c *census) add(worker workerKey) wire.ColdReason {
 	c.live[key.exact]++
 	c.live[key.anyUser]++
 	return reason
+}
+
+// count returns the number of workers with a key.
+func (c *census) count(worker workerKey) int {
+	key := c.keyOf(worker)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.live[key.exact]
 }
 
 // remove notes why a worker ends.

@@ -166,14 +166,19 @@ func (p *process) exit() (how string, killed bool) {
 	return p.end.String(), p.end.killed()
 }
 
-// diedWithParent says whether the process was forked, and has ended without a parent to clean up after it.
-func (p *process) diedWithParent() bool {
+// hasEnded says whether the process and everything that it started are dead.
+func (p *process) hasEnded() bool {
 	select {
 	case <-p.ended:
-		return p.pid != 0 && p.end.why != ""
+		return true
 	default:
 		return false
 	}
+}
+
+// diedWithParent says whether the process was forked, and has ended without a parent to clean up after it.
+func (p *process) diedWithParent() bool {
+	return p.hasEnded() && p.pid != 0 && p.end.why != ""
 }
 
 // killOrphans kills the programs of a process that has died with its parent. They would work beside a retry.
@@ -185,10 +190,5 @@ func (p *process) killOrphans() {
 
 // terminated says whether a signal of a service manager has ended the process.
 func (p *process) terminated() bool {
-	select {
-	case <-p.ended:
-		return p.end.terminated()
-	default:
-		return false
-	}
+	return p.hasEnded() && p.end.terminated()
 }
