@@ -1,6 +1,6 @@
 """Measures what a job costs when jobs arrive one at a time and run at once, beside Celery with Redis.
 
-Each system has two workers. The times are processor time for one job, without the job's own time.
+Each system has its default workers. The times are processor time for one job, without the job's own time.
 
 a quick comparison of two builds:
   bin/bench/bin/python3 -m testing.bench.steady --loads 20 --kinds typed --setups up --belfry bin/belfry OTHER

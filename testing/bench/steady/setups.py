@@ -11,7 +11,6 @@ from ..real_jobs.systems import CELERY_WORKER
 from .programs import STORED_FUNCTION
 
 SETUPS = ("up", "exec")
-WORKERS = 2
 
 
 @dataclass(frozen=True)
@@ -31,7 +30,7 @@ def start_celery(processes: Processes) -> Pids:
 
     redis = ["redis-server", "--bind", "127.0.0.1", "--port", str(port), "--save", ""]
     server = processes.start(redis, "Ready to accept")
-    worker = processes.start([*CELERY_WORKER, "--concurrency", str(WORKERS)], "[queues]")
+    worker = processes.start(CELERY_WORKER, "[queues]")
     return Pids(server, worker)
 
 
@@ -48,8 +47,8 @@ class Belfry:
         addresses = ["--http-addr", http, "--nats-addr", self._nats, "--raft-addr", raft]
         self._up = [self._program, "up", "--data", "data", "--python", sys.executable, *addresses]
 
-        code = ["--write", str(processes.dir / "out")] if self._is_stored else ["--app", "tasks", "--pool", "*"]
-        self._executor_flags = ["--slots", str(WORKERS), *code]
+        flags = ["--write", str(processes.dir / "out")] if self._is_stored else ["--app", "tasks", "--pool", "*"]
+        self._executor_flags = flags
 
         processes.env["BELFRY_SERVER"] = processes.env["BELFRY_HTTP"] = "http://" + http
         processes.env.update(STEADY_BROKER="belfry://" + http, STEADY_TRANSPORT="valstorm.celery:Transport")
