@@ -9,7 +9,7 @@ The setting `broker_transport = "valstorm.celery:Transport"` works in place of t
 
 from kombu.transport import TRANSPORT_ALIASES
 
-from valstorm.celery import _batching, _beat_guard, _connection_check, _replays
+from valstorm.celery import _batching, _beat_guard, _connection_check, _replays, _transport
 from valstorm.celery._transport import Transport
 
 __all__ = ["Transport"]
@@ -19,3 +19,4 @@ _beat_guard.install()
 _connection_check.install()
 _batching.install()
 _replays.install()
+_transport.install()

@@ -9,9 +9,11 @@ from typing import Any
 
 from amqp.protocol import queue_declare_ok_t
 from celery import signals
+from kombu import Producer
 from kombu.transport import virtual
 
 from valstorm.celery import _control, _retries, _sender, _successors, _unsent
+from valstorm.celery._batching import Method, wrap
 from valstorm.celery._broker import Broker
 from valstorm.celery._item import item_of, priority_of
 from valstorm.celery._message import data_of_message
@@ -36,6 +38,21 @@ class Channel(virtual.Channel):
     """Only the replies of remote control pass through its queues, which are in memory."""
 
     do_restore = False
+
+    def __init__(self, connection: Any, **options: Any) -> None:
+        super().__init__(connection, **options)
+        self._bound: dict[str, tuple[Any, Any]] = {}  # by name: the last entity, and its copy
+
+    def bound(self, entity: Any) -> Any:
+        """Binds a queue or an exchange to this channel. One that kombu declares only once needs only one copy."""
+        if entity.is_bound or not entity.name or not entity.can_cache_declaration:
+            return entity
+
+        original, copy = self._bound.get(entity.name, (None, None))
+        if original is not entity:
+            copy = entity.bind(self)
+            self._bound[entity.name] = (entity, copy)
+        return copy
 
     def basic_publish(self, message: Record, exchange: str, routing_key: str, **options: Any) -> None:
         exchange = exchange or ""
@@ -142,6 +159,19 @@ class Transport(virtual.Transport):
     @cached_property
     def broker(self) -> Broker:
         return Broker(self.client)
+
+
+def install() -> None:
+    wrap(Producer, "maybe_declare", _declare_bound)
+
+
+def _declare_bound(declare: Method, producer: Any, /, entity: Any, *args: Any, **retry_policy: Any) -> Any:
+    """kombu copies the queue of each message, and prepares retries, before it sees that the queue is declared.
+    That took a sixth of a delay(). A declaration in memory needs no retry."""
+    channel = producer.channel
+    if entity and isinstance(channel, Channel):
+        return declare(producer, channel.bound(entity))
+    return declare(producer, entity, *args, **retry_policy)
 
 
 def _is_for_events(exchange: str) -> bool:
