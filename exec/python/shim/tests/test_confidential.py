@@ -30,7 +30,8 @@ class Declarations(unittest.TestCase):
         with mock.patch("valstorm._tasks.task.send") as send:
             send.return_value.id = "sci_" + "0" * 26
             reset.enqueue("ann", "493817")
-        self.assertEqual(send.call_args.args[0]["data"], {"email": "ann", "code": "493817", "_confidential": ["code"]})
+        data = send.call_args.args[0].fields["data"]
+        self.assertEqual(data, {"email": "ann", "code": "493817", "_confidential": ["code"]})
 
     def test_the_tests_of_users_see_only_the_arguments(self):
         @valstorm.task

@@ -34,6 +34,12 @@ class OwnKey(unittest.TestCase):
 
                 self.assertEqual([job.status for job in tasks.jobs], statuses)
 
+    def test_a_uuid_counts_as_its_text(self) -> None:
+        key = uuid.UUID(int=1)
+        played = play(lambda _: work_id.using(key=key).enqueue(), key=str(key))
+
+        self.assertIn("has the key", str(played.error))
+
     def test_each_way_to_enqueue_names_the_remedies(self) -> None:
         def in_batch(current_user: object) -> None:
             with valstorm.batch():

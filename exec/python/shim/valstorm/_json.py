@@ -18,7 +18,14 @@ DEPTH_MAX = 500
 _SCALARS = frozenset((str, int, bool, type(None)))
 _ALLOWED = "use strings, numbers, booleans, None, lists and objects with string keys"
 
-decode = json.JSONDecoder().decode  # kept here, as the code may replace functions of json
+# Kept here, as the code may replace functions of json.
+decode = json.JSONDecoder().decode
+_scan = json.JSONDecoder().raw_decode
+
+
+def decode_own(text: str) -> Any:
+    """Reads JSON that Belfry has written, which needs no search for spaces around it or for further text."""
+    return _scan(text)[0]
 
 
 def _encoder() -> Callable[[Any], str]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import os
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Iterator
 from functools import lru_cache
 from typing import Callable, NamedTuple, Union
 from weakref import WeakKeyDictionary
@@ -18,7 +18,9 @@ from valstorm.client._settings import Settings
 
 AnyClient = Union[Client, AsyncClient]
 
-_VARIABLES = ("HTTP", "SERVER", "NATS", "TOKEN", "USER", "FINGERPRINT", "ALLOW_UNENCRYPTED")
+_SETTINGS = ("HTTP", "SERVER", "NATS", "TOKEN", "USER", "FINGERPRINT", "ALLOW_UNENCRYPTED")
+_VARIABLES = ["BELFRY_" + name for name in _SETTINGS]
+_STORED_VARIABLES = [os.fsencode(name) if os.supports_bytes_environ else name for name in _VARIABLES]
 
 
 class StandIn(NamedTuple):
@@ -94,15 +96,21 @@ def _is_fake(client: AnyClient) -> bool:
 
 def _sessions(client: AnyClient | None) -> _Sessions:
     if client is None:
-        return _of_environment(*(os.environ.get("BELFRY_" + name) for name in _VARIABLES))
+        return _of_environment(*_variables())
 
     if client not in _of_clients:
         _of_clients[client] = _Sessions(client._session.settings)
     return _of_clients[client]
 
 
+def _variables() -> Iterator[object]:
+    """os.environ.get raises and catches two exceptions for each missing name, which took a tenth of an enqueue."""
+    stored = getattr(os.environ, "_data", None)  # a test may replace os.environ with a dict
+    return map(stored.get, _STORED_VARIABLES) if type(stored) is dict else map(os.environ.get, _VARIABLES)
+
+
 @lru_cache(maxsize=8)
-def _of_environment(*values: str | None) -> _Sessions:
+def _of_environment(*values: object) -> _Sessions:
     """The values are only the key of the cache: a test may change them."""
     settings = Client()._session.settings
     settings.are_default = True  # a run enqueues through its executor, although it shares the web server's variables

@@ -10,27 +10,29 @@ from valstorm._json import DATA, compact
 from valstorm._run import current
 from valstorm._schedule import ScheduleRefused
 from valstorm._tasks import clients
-from valstorm._tasks.item import build
 from valstorm.client import _upload
 from valstorm.client._entity import _finish
 from valstorm.client._error import BelfryError
-from valstorm.client._request import Record
+from valstorm.client._item import item_request
+from valstorm.client._request import Record, Request
 from valstorm.client._session import Session
 
 
-def body_of(
+def request_of(
     function: str, data: Record, client: clients.AnyClient | None = None, transaction: object = None, **options: Any
-) -> Record:
-    """Like `build`. Large values become files, unless the item is for an outbox: that must work without Belfry."""
-    body = _body_if_small(function, data, transaction, options)
-    return body or build(function, _finish(_with_references(clients.blocking(client), function, data)), **options)
+) -> Request:
+    """Like `item_request`. Large values become files, except for an outbox: that must work without Belfry."""
+    if request := _request_if_small(function, data, transaction, options):
+        return request
+    return item_request(function, _finish(_with_references(clients.blocking(client), function, data)), **options)
 
 
-async def abody_of(
+async def arequest_of(
     function: str, data: Record, client: clients.AnyClient | None = None, transaction: object = None, **options: Any
-) -> Record:
-    body = _body_if_small(function, data, transaction, options)
-    return body or build(function, await _with_references(clients.awaitable(client), function, data), **options)
+) -> Request:
+    if request := _request_if_small(function, data, transaction, options):
+        return request
+    return item_request(function, await _with_references(clients.awaitable(client), function, data), **options)
 
 
 def scheduled_data(function: str, data: Record) -> Record:
@@ -59,9 +61,9 @@ def _fits(data: Record) -> bool:
     return len(compact(data).encode()) <= DATA.bytes_max
 
 
-def _body_if_small(function: str, data: Record, transaction: object, options: Record) -> Record | None:
+def _request_if_small(function: str, data: Record, transaction: object, options: Record) -> Request | None:
     try:
-        return build(function, data, **options)
+        return item_request(function, data, **options)
     except BelfryError as error:
         if error.code != "too_large" or transaction is not None:
             raise

@@ -16,7 +16,7 @@ from valstorm._schedule import Scheduled, scheduler
 from valstorm._tasks.clients import AnyClient
 from valstorm._tasks.definition import Definition, Schedule, registered, with_durations
 from valstorm._tasks.handle import ScheduledHandle, TaskHandle
-from valstorm._tasks.large import abody_of, ascheduled_data, body_of, scheduled_data
+from valstorm._tasks.large import arequest_of, ascheduled_data, request_of, scheduled_data
 from valstorm._tasks.send import asend, send
 from valstorm.client._error import BelfryError
 from valstorm.client._request import Record
@@ -32,6 +32,7 @@ R = TypeVar("R", covariant=True)  # what a direct call returns: for an async tas
 T = TypeVar("T")  # the result of a run
 
 _OPTIONS_OF_SCHEDULE = ("after", "at", "key", "again", "name", "time_zone")
+_ITEM_ID = re.compile("sci_[A-Za-z0-9]{16,36}")
 
 
 class Task(Generic[P, R, T]):
@@ -81,15 +82,15 @@ class Task(Generic[P, R, T]):
     def enqueue(self, /, *args: P.args, **kwargs: P.kwargs) -> TaskHandle[T]:
         """Stores an item that runs the task, and returns its handle. It fails as `Client.enqueue` does."""
         transaction = self._options.get("transaction")
-        body = body_of(self.name, self._data_of_call(args, kwargs), **self._options)
-        sent = send(body, self._options.get("client"), transaction)
+        request = request_of(self.name, self._data_of_call(args, kwargs), **self._options)
+        sent = send(request, self._options.get("client"), transaction)
         return self.handle(sent.id, pending=transaction is not None)
 
     async def aenqueue(self, /, *args: P.args, **kwargs: P.kwargs) -> TaskHandle[T]:
         """Like `enqueue`."""
         transaction = self._options.get("transaction")
-        body = await abody_of(self.name, self._data_of_call(args, kwargs), **self._options)
-        sent = await asend(body, self._options.get("client"), transaction)
+        request = await arequest_of(self.name, self._data_of_call(args, kwargs), **self._options)
+        sent = await asend(request, self._options.get("client"), transaction)
         return self.handle(sent.id, pending=transaction is not None)
 
     def handle(self, id: str, *, pending: bool = False) -> TaskHandle[T]:
@@ -97,7 +98,7 @@ class Task(Generic[P, R, T]):
 
         Give `pending=True` for an item from a transaction. An id that Belfry does not have is then "Pending".
         """
-        if not isinstance(id, str) or not re.fullmatch("sci_[A-Za-z0-9]{16,36}", id):  # item.get also takes names
+        if not isinstance(id, str) or not _ITEM_ID.fullmatch(id):  # item.get also takes names
             raise BelfryError("not_found", "%.100r is not the id of an item: give the id of a handle" % (id,), "id")
         return TaskHandle(id, self._definition, self._options.get("client"), pending)
 

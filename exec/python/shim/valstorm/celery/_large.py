@@ -80,8 +80,11 @@ def _may_be_confidential(field: _upload.Field, envelope: Record, task: str, name
 
 def may_send_compressed(broker: Broker, task: str, size: int) -> bool:
     """Takes the size of the plain body. A compressed one needs no upload, so it is the first choice."""
+    if size <= _INFLATED_MAX:
+        return True
+
     with _as_on_other_brokers():
-        return size <= _INFLATED_MAX or not _finish(_upload.is_scoped(partial(_send, broker), task))
+        return not _finish(_upload.is_scoped(partial(_send, broker), task))
 
 
 @contextmanager

@@ -33,14 +33,14 @@ from kombu import compression, serialization
 from kombu.utils import json as kombu_json
 from kombu.utils.encoding import ensure_bytes
 
-from valstorm._json import DATA, compact
+from valstorm._json import DATA, compact, decode_own
 from valstorm._parameters import read_signature
 from valstorm.celery import _large
 from valstorm.celery._broker import Broker
 from valstorm.celery._task_id import uuid_of
 from valstorm.client import _upload
 from valstorm.client._error import BelfryError
-from valstorm.client._item import DEPTH_MAX, _deeper_than
+from valstorm.client._item import DEPTH_MAX, is_deeper_than
 from valstorm.client._request import Record
 
 ENVELOPE = "_celery"
@@ -197,7 +197,7 @@ def _first_that_fits(name: str, forms: Iterator[Record]) -> Record:
 
 def _forms(task: Any, message: Record, envelope: Record) -> Iterator[Record]:
     """Yields the possible data of a message, the most readable first."""
-    envelope = json.loads(kombu_json.dumps(envelope))  # headers may contain dates and the like
+    envelope = decode_own(kombu_json.dumps(envelope))  # headers may contain dates and the like
     headers = envelope["headers"]
     method = headers.get("compression")
     body = ensure_bytes(message["body"])
@@ -228,15 +228,13 @@ def _displayable(body: bytes) -> list[Any] | None:
         return None
 
     try:
-        parts = json.loads(body)
+        parts = decode_own(body.decode())
         compact(parts).encode()  # refuses NaN and lone surrogates
     except (ValueError, RecursionError):
         return None
 
     is_exact = isinstance(parts, list) and json.dumps(parts).encode() == body
-    may_be_deep = body.count(b"[") + body.count(b"{") >= DEPTH_MAX
-    is_too_deep = may_be_deep and _deeper_than(DEPTH_MAX - 1, parts)
-    return parts if is_exact and not is_too_deep else None
+    return parts if is_exact and not is_deeper_than(DEPTH_MAX - 1, parts, body) else None
 
 
 def _named(task: Any, parts: list[Any], envelope: Record) -> Record:

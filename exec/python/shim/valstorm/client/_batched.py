@@ -59,8 +59,8 @@ def content_of(fields: Record) -> bytes:
 
 
 async def enqueue(session: Session, request: Request) -> Record:
-    """Like `create`, except that a replay gets the item of an earlier attempt."""
-    with Enqueue(lambda: content_of(json.loads(request.body))) as once:
+    """Like `create`, for an item_request, except that a replay gets the item of an earlier attempt."""
+    with Enqueue(lambda: content_of(request.fields)) as once:
         if once.first is None:
             item = await create(session, request)
             if "id" in item:
@@ -68,7 +68,7 @@ async def enqueue(session: Session, request: Request) -> Record:
             return item
 
     id, due = once.first
-    fields = json.loads(request.body)
+    fields = request.fields
     item = {name: fields[name] for name in ("name", "data", "key", "priority") if name in fields}
     return {**item, "id": id, "function": {"name": fields["function"]}, "status": "Pending", "run_date_time": due}
 

@@ -14,21 +14,24 @@ OPTIONS = (
 
 
 def refuse_empty_filters(verb: str, fields: dict[str, Any]) -> None:
-    for name in fields:
-        if _widens(verb, fields, name):
-            message = "%s is empty: give a value, or leave the field out; nothing was changed" % name
-            raise BelfryError("invalid", message, name)
+    for name in _empty_filters(verb, fields):
+        message = "%s is empty: give a value, or leave the field out; nothing was changed" % name
+        raise BelfryError("invalid", message, name)
 
 
-def _widens(verb: str, fields: dict[str, Any], name: str) -> bool:
-    value = fields[name]
-    if verb in BULK and name not in OPTIONS:
-        return _is_empty(value)
-    if verb == "user.token_delete":
-        return name == "id" and bool(fields.get("all")) and _is_empty(value)
+def _empty_filters(verb: str, fields: dict[str, Any]) -> list[str]:
     if verb in ("limit.pause", "limit.resume"):
-        return name == "group" and value is None
-    return verb == "trigger.backfill" and name == "to" and _is_empty(value)
+        return ["group"] if fields.get("group", "") is None else []
+
+    if verb in BULK:
+        filters = [name for name in fields if name not in OPTIONS]
+    elif verb == "user.token_delete" and fields.get("all"):
+        filters = ["id"]
+    elif verb == "trigger.backfill":
+        filters = ["to"]
+    else:
+        return []
+    return [name for name in filters if name in fields and _is_empty(fields[name])]
 
 
 def _is_empty(value: object) -> bool:

@@ -10,6 +10,7 @@ LINE_BYTES_MAX = 64 << 10
 FIELDS_BYTES_MAX = 1 << 20
 ANSWER_BYTES_MAX = 64 << 20  # Belfry's answers have a few MB at most
 
+_STATUS_LINE = re.compile(rb"\s*HTTP/1\.[01] (\d\d\d)")
 _EMPTY_LINE = re.compile(rb"\n\r?\n")
 _FRAMING_FIELD = re.compile(rb"\n(connection|content-length|transfer-encoding):(.*)")
 
@@ -42,7 +43,8 @@ class Connection:
             while size := _number((await self._line()).partition(b";")[0], 16):
                 answer += await self._take(size)
                 await self._line()
-            await self._fields()
+            while await self._line():  # trailers
+                pass
         elif b"content-length" in fields:
             answer = await self._take(_number(fields[b"content-length"], 10))
         else:
@@ -53,27 +55,29 @@ class Connection:
         return status, bytes(answer)
 
     async def _head(self) -> tuple[int, dict[bytes, bytes]]:
-        found = re.match(rb"HTTP/1\.[01] (\d\d\d)", await self._line())
-        if not found:
+        """Returns the status, and the fields that frame the body. It reads all at once: each enqueue pays for this."""
+        status = _STATUS_LINE.match(self._buffer, 0, await self._line_end())
+        if not status:
             raise NotHTTP
-        return int(found[1]), await self._fields()
+        code = int(status[1])
 
-    async def _fields(self) -> dict[bytes, bytes]:
-        """Reads all fields at once, and returns those that frame the body. Each enqueue pays for this."""
-        while not (end := _EMPTY_LINE.search(b"\n" + self._buffer)):
+        while not (end := _EMPTY_LINE.search(self._buffer)):
             if len(self._buffer) > FIELDS_BYTES_MAX:
                 raise NotHTTP
             await self._more()
 
-        lines = b"\n" + await self._take(end.end() - 1)
-        return dict(_FRAMING_FIELD.findall(lines.lower()))
+        head = bytes(await self._take(end.end()))
+        return code, dict(_FRAMING_FIELD.findall(head.lower()))
 
     async def _line(self) -> bytes:
+        return bytes(await self._take(await self._line_end() + 1)).strip()
+
+    async def _line_end(self) -> int:
         while (end := self._buffer.find(b"\n")) < 0:
             if len(self._buffer) > LINE_BYTES_MAX:
                 raise NotHTTP
             await self._more()
-        return bytes(await self._take(end + 1)).strip()
+        return end
 
     async def _take(self, count: int) -> bytearray:
         while len(self._buffer) < count:

@@ -15,10 +15,12 @@ DEPTH_MAX = 100  # of data; the node has the same limit
 
 
 def item_request(
-    function: str, data: object, *, after: str | float | timedelta | None, at: datetime | str | None,
-    key: str | None, again: str | None, user: str | None, priority: int | None, request_id: str | None,
-    time_zone: str | None = None,
+    function: str, data: object, *, after: str | float | timedelta | None = None, at: datetime | str | None = None,
+    key: str | None = None, again: str | None = None, user: str | None = None, **others: object,
 ) -> Request:
+    """Takes the options of Client.schedule, and other fields of item.create. None is absent.
+
+    The request's fields are plain JSON, and share nothing with the caller's data."""
     if not isinstance(function, str) or not function:
         raise BelfryError("invalid", 'name the function like "send_mail", not %.100r' % (function,), "function")
     if after is not None and at is not None:
@@ -30,16 +32,19 @@ def item_request(
         raise BelfryError("invalid", str(error), "after") from None
 
     fields = {
-        "name": function, "function": function, "data": data, "after": delay, "run_date_time": at, "key": key,
-        "again": again, "running_user": user, "priority": priority, "request_id": request_id, "time_zone": time_zone,
+        "function": function, "data": data, "after": delay, "run_date_time": at, "key": key, "again": again,
+        "running_user": user, **others,
     }
-    request = Request("item.create", {name: value for name, value in fields.items() if value is not None})
+    given = {name: value for name, value in fields.items() if value is not None}
+    request = Request("item.create", {"name": function, **given})
 
-    sent = json.loads(request.body, object_pairs_hook=_unique)
+    sent, _ = _decode_unique(request.body.decode())
     _check_data(sent.get("data", {}))
     for name in ("run_date_time", "key", "again", "running_user"):
-        if not isinstance(sent.get(name, ""), str):
+        if name in sent and not isinstance(sent[name], str):
             raise BelfryError("invalid", "%s must be a string, not %.100r" % (name, sent[name]), name)
+
+    request.fields = sent
     return request
 
 
@@ -50,19 +55,29 @@ def _unique(members: list[tuple[str, Any]]) -> Record:
     return unique
 
 
+_decode_unique = json.JSONDecoder(object_pairs_hook=_unique).raw_decode
+
+
 def _check_data(data: object) -> None:
     if not isinstance(data, dict):
         raise BelfryError("invalid", "data must be a dict of the function's keyword arguments", "data")
     if "current_user" in data:
         message = "current_user is the function's first argument: choose another key"
         raise BelfryError("invalid", message, "data.current_user")
-    if _deeper_than(DEPTH_MAX, data):
+
+    text = compact(data).encode()
+    if is_deeper_than(DEPTH_MAX, data, text):
         raise BelfryError("invalid", "data is nested more than %d deep: flatten it" % DEPTH_MAX, "data")
 
-    size = len(compact(data).encode())
+    size = len(text)
     if size > DATA.bytes_max:
         message = "data has %d bytes, more than %d: %s" % (size, DATA.bytes_max, DATA.less)
         raise BelfryError("too_large", message, "data")
+
+
+def is_deeper_than(levels: int, value: object, its_json: bytes) -> bool:
+    """Each level takes a bracket, so few values need a walk."""
+    return its_json.count(b"[") + its_json.count(b"{") > levels and _deeper_than(levels, value)
 
 
 def _deeper_than(levels: int, value: object) -> bool:

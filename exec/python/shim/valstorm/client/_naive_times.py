@@ -12,6 +12,7 @@ from valstorm.client._error import BelfryError
 
 _ITEM = ("run_date_time",)
 _BOUNDS = ("starts_at", "ends_at")
+_WITHOUT_TIMES = (str, int)
 
 # The fields that decide when work runs, by their operation.
 _DUE_TIMES = {
@@ -30,7 +31,7 @@ def check(verb: str, name: str, value: object) -> None:
             check(verb, name, element)
     elif isinstance(value, dict) and name not in ("data", "where") and not value.get("time_zone"):
         for field, inner in value.items():
-            if not isinstance(inner, (str, int)):  # saves a call for nearly all fields
+            if type(inner) not in _WITHOUT_TIMES:  # saves a call for nearly all fields
                 check(verb, field, inner)
 
 

@@ -10,7 +10,7 @@ import threading
 import time
 from collections.abc import AsyncIterator
 from concurrent import futures
-from contextlib import AsyncExitStack, asynccontextmanager, suppress
+from contextlib import asynccontextmanager, suppress
 from math import inf
 from typing import Any, AsyncContextManager, Awaitable, Callable, Protocol, TypeVar
 
@@ -89,10 +89,20 @@ class BlockingNetwork:
         return work()
 
     def turn(self, deadline: float) -> AsyncContextManager[Any]:
-        return AsyncExitStack()  # each request has a thread, so their number is bounded already
+        return _FreeTurn()  # each request has a thread, so their number is bounded already
 
     def owner(self) -> object:
         return os.getpid()  # a forked process would read its parent's answers
+
+
+class _FreeTurn:
+    """contextlib.nullcontext is async only from Python 3.10 on."""
+
+    async def __aenter__(self) -> None:
+        pass
+
+    async def __aexit__(self, *_: object) -> None:
+        pass
 
 
 def _open(host: str, port: int, tls: ssl.SSLContext | None, timeout: float) -> Stream:

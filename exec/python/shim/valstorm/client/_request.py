@@ -23,15 +23,18 @@ Record = dict[str, Any]
 
 WAIT_MAX = 600  # seconds; Belfry answers a request with `wait` by then
 
+_VERB = re.compile(r"[a-z0-9_]+\.[a-z0-9_]+")
+_KEYWORDS = {name + "_": name for name in keyword.kwlist}  # callers write try_ for the field try
+
 
 class Request:
     """A request as it is sent each time."""
 
     def __init__(self, verb: str, fields: Record) -> None:
-        if not re.fullmatch(r"[a-z0-9_]+\.[a-z0-9_]+", verb):
+        if not _VERB.fullmatch(verb):
             raise BelfryError("invalid", 'a request is named like "item.create", not %.100r' % verb)
-        fields = {name[:-1] if name.endswith("_") and keyword.iskeyword(name[:-1]) else name: value
-                  for name, value in fields.items()}
+
+        fields = dict(zip(map(_KEYWORDS.get, fields, fields), fields.values()))
         own = fields.pop("request_id", None)
         self.verb, self.id = verb, os.urandom(16).hex() if own is None else header("request_id", own).strip()
         self.has_own_id = own is not None
@@ -40,7 +43,7 @@ class Request:
 
         sent = _naive_times.with_offset(fields) if verb in ("item.update", "item.update_many") else fields
         try:
-            self.body = json.dumps(sent, ensure_ascii=False, allow_nan=False, default=_form).encode()
+            self.body = _encode(sent).encode()
         except (TypeError, ValueError, RecursionError) as error:
             raise BelfryError("invalid", "%s cannot be written as JSON: %s" % (verb, error)) from None
         refuse_empty_filters(verb, fields)
@@ -62,6 +65,9 @@ def _form(value: object) -> Any:
     if form is value:
         raise TypeError("it contains a value of the type %s" % type(value).__name__)
     return form
+
+
+_encode = json.JSONEncoder(ensure_ascii=False, allow_nan=False, default=_form).encode
 
 
 def _wait(wait: object) -> float:

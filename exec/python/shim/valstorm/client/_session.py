@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import random
 import ssl
 import warnings
@@ -12,6 +11,7 @@ from math import inf
 from time import monotonic
 
 from valstorm import _batch
+from valstorm._json import decode
 from valstorm.client import _executor
 from valstorm.client._error import BelfryError
 from valstorm.client._http import Connection, NotHTTP
@@ -206,12 +206,16 @@ class Session:
         return _answer(node, status, body)
 
     async def _connection(self, node: Node, limit: float) -> Connection:
-        with suppress(IndexError):
-            while True:
+        while True:
+            try:
                 owner, peer, connection = self.idle.pop()
-                if (owner, peer) == (self.network.owner(), node) and connection.stream.is_open():
-                    return connection
-                connection.stream.close()
+            except IndexError:
+                break
+
+            if (owner, peer) == (self.network.owner(), node) and connection.stream.is_open():
+                return connection
+            connection.stream.close()
+
         settings = self.settings
         deadline = monotonic() + min(settings.timeout, CONNECT_MAX)
         connect = self.network.connect if limit == inf else self.network.connect_by
@@ -234,7 +238,7 @@ class Session:
 
 def _answer(node: Node, status: int, body: bytes) -> Record:
     try:
-        answer = json.loads(body)
+        answer = decode(body.decode())
         if status == 200 and isinstance(answer, dict):
             return answer
         error = answer["error"]

@@ -94,7 +94,7 @@ class Settings:
 
 def header(field: str, value: object) -> str:
     """Returns a value that is safe in a header. The error does not show it."""
-    if not isinstance(value, str) or not re.fullmatch("[ -~]*", value):
+    if not isinstance(value, str) or not (value.isascii() and value.isprintable()):
         raise BelfryError("invalid", "%s must be one line of ASCII text" % field, field)
     return value
 

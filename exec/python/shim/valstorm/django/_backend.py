@@ -18,7 +18,7 @@ from django.utils.json import normalize_json
 from valstorm import _batch
 from valstorm._tasks import clients
 from valstorm._tasks.item import task_names
-from valstorm._tasks.large import abody_of, body_of
+from valstorm._tasks.large import arequest_of, request_of
 from valstorm._tasks.send import asend, send
 from valstorm.client import Client
 from valstorm.client._entity import _finish
@@ -62,7 +62,7 @@ class Backend(BaseTaskBackend):
 
     def enqueue(self, task: Any, args: Any, kwargs: Any) -> Any:
         call = self._call(task, args, kwargs)
-        sent = send(body_of(**call), call["client"], call["transaction"])
+        sent = send(request_of(**call), call["client"], call["transaction"])
 
         result = ready_result(task, sent.id, call["data"], timezone.now())
         if sent.is_new and not self._defer_signal(result):
@@ -71,7 +71,7 @@ class Backend(BaseTaskBackend):
 
     async def aenqueue(self, task: Any, args: Any, kwargs: Any) -> Any:
         call = self._call(task, args, kwargs)
-        sent = await asend(await abody_of(**call), call["client"], call["transaction"])
+        sent = await asend(await arequest_of(**call), call["client"], call["transaction"])
 
         result = ready_result(task, sent.id, call["data"], timezone.now())
         if sent.is_new and not self._defer_signal(result):
@@ -112,7 +112,7 @@ class Backend(BaseTaskBackend):
         return connections[self._outbox] if self._outbox else None
 
     def _call(self, task: Any, args: Any, kwargs: Any) -> Record:
-        """Returns the arguments of body_of."""
+        """Returns the arguments of request_of."""
         self.validate_task(task)
         if clients.stand_in:
             print(_NOT_INLINE % task.module_path, file=sys.stderr)
