@@ -34,7 +34,7 @@ from os import read
 from select import POLLOUT, poll
 from termios import FIONREAD
 
-from valstorm._json import compact, decode
+from valstorm._json import compact, decode_own
 
 MADV_WIPEONFORK = 18  # of Linux; the module mmap has no name for it
 LINE_MARKS = {"stdout": b"1", "stderr": b"2", "log": b"3"}
@@ -75,7 +75,7 @@ class Channel:
     def receive(self):
         """Returns the next message, or None if the runtime has closed the channel."""
         line = self._requests.readline()
-        return decode(line.decode()) if line.endswith(b"\n") else None
+        return decode_own(line.decode()) if line.endswith(b"\n") else None
 
     def send(self, raw=None, **message):
         """Sends a message. raw adds a field to the last value in it: a pair of a name and JSON, in bytes."""

@@ -136,7 +136,7 @@ def pass_work_id(message: Record) -> None:
 
 
 def is_rerun() -> bool:
-    return bool(run.first_scheduled_for != run.scheduled_for)
+    return "first_scheduled_for" in run._spec and bool(run.first_scheduled_for != run.scheduled_for)
 
 
 def latest_message(data: Record, steps: list[Record], run_id: str) -> tuple[Record, int]:

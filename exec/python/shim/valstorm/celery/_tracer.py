@@ -94,7 +94,8 @@ class Tracer:
 
     def _run_request(self, task: Any, data: Record, retries: Retries, work: _successors.Work) -> Any:
         request = work.request
-        _chords.watch(self._app.backend)
+        backend = self._app.backend
+        _chords.watch(backend)
         _chords.watch(task.backend)
 
         is_retry = retries.first_attempt > 1
@@ -103,9 +104,9 @@ class Tracer:
             request["expires"] = None
         if request["expires"] and time_of(request["expires"]) < datetime.now(timezone.utc):
             return discard(task, request, "expired")
-        if (is_retry or not is_rerun()) and is_revoked(self._app.backend, request):
+        if (is_retry or not is_rerun()) and is_revoked(backend, request):
             return discard(task, request, "revoked")
-        if _chords.is_late_poll(self._app.backend, request):
+        if _chords.is_late_poll(backend, request):
             return _state(states.IGNORED, _LATE_POLL)
 
         seconds = data.get(ENVELOPE, {}).get("expires_after")  # of a schedule, whose start_within enforces it
@@ -211,7 +212,7 @@ def _state(state: str, reason: str) -> Record:
 def _storable(value: Any, its_repr: str) -> Any:
     """The task has succeeded, so a value that Belfry cannot store must not fail its run."""
     try:
-        return _json.decode(_json.encode(value, _RESULT).decode())
+        return _json.decode_own(_json.encode(value, _RESULT).decode())
     except Exception:
         return _text(its_repr)
 
