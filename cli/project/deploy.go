@@ -32,9 +32,11 @@ func (c *Change) storesFunction() bool {
 	return c.Kind == eventlog.EntityFunction && c.Action != Delete
 }
 
-// check has Belfry try the deploy. It sets the outcome of each change, and adds the refusals to d.faults.
-func (d *deploy) check(ctx context.Context) error {
-	groups := inGroups(slices.DeleteFunc(slices.Clone(d.all), (*Change).storesFunction), d.allowSplit)
+// check has Belfry try the deploy. It sets the outcome of each change, and adds the refusals to d.faults. It calls progress
+// after each part.
+func (d *deploy) check(ctx context.Context, progress func(done, all int)) error {
+	own := slices.DeleteFunc(slices.Clone(d.all), (*Change).storesFunction)
+	groups := inGroups(own, d.allowSplit)
 	if len(groups) == 0 && !slices.ContainsFunc(d.all, (*Change).losesName) {
 		return nil
 	}
@@ -43,6 +45,7 @@ func (d *deploy) check(ctx context.Context) error {
 		return err
 	}
 
+	done := 0
 	err := inHalves(groups, func(groups []group) error {
 		changes := slices.Concat(groups...)
 		response, err := d.ask(ctx, changes, true)
@@ -52,6 +55,8 @@ func (d *deploy) check(ctx context.Context) error {
 
 		if len(groups) > 0 {
 			d.commits = append(d.commits, groups)
+			done += len(changes)
+			progress(done, len(own))
 		}
 		return d.takeDryRun(changes, response)
 	})
