@@ -29,6 +29,10 @@ type exit struct {
 // niceness makes the node three times as important. With the lowest priority, a busy machine would never finish.
 const niceness = 5
 
+// garbagePercent bounds the garbage of the process, relative to its live heap. That heap grows with each run in the log, and
+// Go's default would double it.
+const garbagePercent = 50
+
 // start starts the process. It ends with ctx.
 func (c Config) start(ctx context.Context) (*process, error) {
 	if c.Command == nil {
@@ -36,7 +40,7 @@ func (c Config) start(ctx context.Context) (*process, error) {
 	}
 	var printed bytes.Buffer
 	cmd := c.Command()
-	cmd.Env = []string{"GOMAXPROCS=1", "GOMEMLIMIT=" + strconv.FormatInt(c.Memory, 10)}
+	cmd.Env = []string{"GOMAXPROCS=1", "GOGC=" + strconv.Itoa(garbagePercent), "GOMEMLIMIT=" + strconv.FormatInt(c.Memory, 10)}
 	if zones, set := os.LookupEnv("ZONEINFO"); set { // the database of time zones, if it is not the machine's
 		cmd.Env = append(cmd.Env, "ZONEINFO="+zones)
 	}
