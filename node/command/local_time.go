@@ -24,14 +24,13 @@ func (z Zones) LocalTime(field, text, zone string) (at eventlog.Time, note strin
 
 // IsLocal says that a text is a time without an offset.
 func IsLocal(text string) bool {
-	_, offset := splitTime(text)
-	_, err := ParseTime("", text)
-	return err == nil && offset == ""
+	_, hasOffset, err := parseWithOffset("", text)
+	return err == nil && !hasOffset
 }
 
 func timeIn(location *time.Location, field, text string) (at eventlog.Time, note string, err error) {
-	at, err = ParseTime(field, text)
-	if _, offset := splitTime(text); err != nil || offset != "" || location == time.UTC {
+	at, hasOffset, err := parseWithOffset(field, text)
+	if err != nil || hasOffset || location == time.UTC {
 		return at, "", err
 	}
 	moment, note := cron.Moment(location, at.Std())
@@ -97,6 +96,9 @@ func (z Zones) itemInUTC(request Body) (Body, error) {
 	case request.Kind("run_date_time") == jsontext.KindString:
 		text, _ := request.Text("run_date_time")
 		at, _, err := z.LocalTime("run_date_time", text, zone)
+		if at.String() == text && ReadZone(zone) == zone { // as in the thousands of items of an import
+			return request, err
+		}
 		return request.With(map[string]string{"run_date_time": at.String(), "time_zone": ReadZone(zone)}), err
 	case !request.Has("run_date_time") && !request.Has("after") && zone != "":
 		return request, api.Errorf(api.Invalid, "time_zone", "run_date_time is missing: give it together with time_zone, or give after")

@@ -25,9 +25,26 @@ func makeTimeLayouts() []string {
 // ParseTime reads a caller's time. It rounds up to the millisecond, so that
 // nothing is due before the time that was given. node/manual/times.md has the grammar, and valstorm/_times.py reads it in Python.
 func ParseTime(field, s string) (eventlog.Time, error) {
+	at, _, err := parseWithOffset(field, s)
+	return at, err
+}
+
+// parseWithOffset is ParseTime, and also reports whether the text has an offset.
+func parseWithOffset(field, s string) (at eventlog.Time, hasOffset bool, err error) {
 	clock, zone := splitTime(s)
+	at, err = parseSplit(field, s, clock, zone)
+	return at, zone != "", err
+}
+
+// parseSplit reads what splitTime has made of s.
+func parseSplit(field, s, clock, zone string) (eventlog.Time, error) {
+	written := clock + zone
 	for _, layout := range timeLayouts {
-		t, err := time.ParseInLocation(layout, clock+zone, time.UTC)
+		if strings.IndexByte(written, '-') != len("2006") { // each layout would make an error
+			break
+		}
+
+		t, err := time.ParseInLocation(layout, written, time.UTC)
 		if err != nil {
 			continue
 		}

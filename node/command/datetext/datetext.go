@@ -30,30 +30,56 @@ var (
 
 // Plain writes the date of a time like 2099-01-05. A weekday must be that of the date.
 func Plain(s string) string {
-	day := len(time.DateOnly)
-	if len(s) >= day && s[4] == '-' && s[7] == '-' && (len(s) == day || s[day] == 'T' && strings.Trim(s[day+1:], "0123456789:.+-Z") == "") {
+	if isPlain(s) {
 		return s // the usual case takes no time
 	}
+
+	spaced := strings.Join(strings.Fields(s), " ")
 	for _, form := range looseDates {
-		found := form.FindStringSubmatch(strings.Join(strings.Fields(s), " "))
+		found := form.FindStringSubmatch(spaced)
 		if found == nil {
 			continue
 		}
-		part := map[string]string{}
-		for n, name := range form.SubexpNames() {
-			part[name] = strings.ToLower(found[n])
-		}
-		for month := time.January; month <= time.December; month++ {
-			if strings.HasPrefix(strings.ToLower(month.String()), part["month"]) {
-				part["month"] = strconv.Itoa(int(month))
+
+		part := func(name string) string {
+			if n := form.SubexpIndex(name); n >= 0 {
+				return found[n]
 			}
+			return ""
 		}
-		date, err := time.Parse("2006-1-2", part["year"]+"-"+part["month"]+"-"+part["day"])
-		if err == nil && strings.HasPrefix(strings.ToLower(date.Weekday().String()), part["weekday"]) {
-			return strings.TrimSpace(date.Format(time.DateOnly) + " " + PlainHours(found[form.SubexpIndex("rest")]))
+
+		date, err := time.Parse("2006-1-2", part("year")+"-"+monthNumber(part("month"))+"-"+part("day"))
+		if err == nil && abbreviates(part("weekday"), date.Weekday().String()) {
+			return strings.TrimSpace(date.Format(time.DateOnly) + " " + PlainHours(part("rest")))
 		}
 	}
 	return s
+}
+
+// isPlain recognizes 2099-01-05, alone or with a time of day as programs write it.
+func isPlain(s string) bool {
+	day := len(time.DateOnly)
+	if len(s) < day || s[4] != '-' || s[7] != '-' {
+		return false
+	}
+
+	rest := s[day:]
+	hasSpace := len(rest) > 1 && rest[0] == ' ' && '0' <= s[day-1] && s[day-1] <= '9'
+	return rest == "" || (rest[0] == 'T' || hasSpace) && strings.Trim(rest[1:], "0123456789:.+-Z") == ""
+}
+
+// monthNumber leaves a text as it is unless it names a month.
+func monthNumber(text string) string {
+	for month := time.January; month <= time.December; month++ {
+		if abbreviates(text, month.String()) {
+			return strconv.Itoa(int(month))
+		}
+	}
+	return text
+}
+
+func abbreviates(short, name string) bool {
+	return len(short) <= len(name) && strings.EqualFold(short, name[:len(short)])
 }
 
 // PlainHours writes 9 PM as 21:00.
