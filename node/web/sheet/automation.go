@@ -1,7 +1,6 @@
 package sheet
 
 import (
-	"maps"
 	"regexp"
 	"slices"
 
@@ -32,11 +31,12 @@ func (d definitions) typesOfFields(steps []eventlog.Step) (map[string]parameterT
 			return nil, err
 		}
 
-		arguments := membersOf(step.Arguments())
-		for _, name := range slices.Sorted(maps.Keys(arguments)) {
-			if part := wholeField.FindStringSubmatch(textOf(arguments[name])); part != nil {
-				uses[part[1]] = append(uses[part[1]], called.typeOf(name))
-				delete(arguments, name)
+		var others object
+		for _, argument := range objectOf(step.Arguments()).sorted() {
+			if part := wholeField.FindStringSubmatch(textOf(argument.value)); part != nil {
+				uses[part[1]] = append(uses[part[1]], called.typeOf(argument.name))
+			} else {
+				others = append(others, argument)
 			}
 		}
 
@@ -45,7 +45,7 @@ func (d definitions) typesOfFields(steps []eventlog.Step) (map[string]parameterT
 			step.When = ""
 		}
 
-		rest := encode(arguments)
+		rest := encode(others.json())
 		for _, part := range shownField.FindAllSubmatch(rest, -1) {
 			shown[string(part[1])] = true
 		}

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"encoding/json/jsontext"
 	"fmt"
-	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -14,55 +14,98 @@ import (
 	"github.com/belfryhq/belfry/node/record/signature"
 )
 
-// check refuses the rows that Belfry would refuse, and warns of those whose runs would fail for their arguments.
+// checkedTogether is how many rows pass to the checker at once, so that it rarely has to wake up.
+const checkedTogether = 500
+
+// checker refuses the rows that Belfry would refuse, and warns of those whose runs would fail for their arguments.
 // The API accepts the latter, since the code may change before they run.
-func (r *importer) check(now time.Time) error {
+//
+// The checks take as long as finishing the rows, so they run beside that, in a goroutine.
+type checker struct {
+	in Import
+	by command.By
+
+	pending []uncheckedRow
+	parts   chan []uncheckedRow // nil after wait
+	running sync.WaitGroup
+
+	// The goroutine has these until wait returns.
+	accepted, failing int
+	firstFault        string
+	keys              keyLines
+}
+
+type uncheckedRow struct {
+	*Row
+	fields object
+	runs   definition
+}
+
+func (r *importer) startChecks(now time.Time) *checker {
+	parts := make(chan []uncheckedRow, 1)
 	by := command.By{User: r.in.User, Now: eventlog.TimeOf(now), Zones: r.zones}
-	firstFault := ""
-	accepted := 0
-	failing := 0
-	keys := keyLines{first: map[string]int{}}
+	c := &checker{in: r.in, by: by, parts: parts, keys: keyLines{first: map[string]int{}}}
 
-	for n := range r.file.Rows {
-		row := &r.file.Rows[n]
-		if row.Refusal != nil {
-			continue
+	c.running.Go(func() {
+		for part := range parts {
+			for _, row := range part {
+				c.check(row)
+			}
 		}
+	})
+	return c
+}
 
-		fields := membersOf(row.Item)
-		t := targetOfItem(fields)
+// add hands a row over. Until wait returns, the caller must not use its Refusal, or change it.
+func (c *checker) add(row uncheckedRow) {
+	c.pending = append(c.pending, row)
 
-		runs, err := r.targets.of(t)
-		if err != nil {
-			return err
-		}
+	if len(c.pending) == checkedTogether {
+		c.parts <- c.pending
+		c.pending = make([]uncheckedRow, 0, checkedTogether)
+	}
+}
 
-		row.refuse(r.checkItem(by, *row, textOf(fields[dueField])))
-		if t.name != "" && !runs.found {
-			row.refuse(api.Errorf(api.NotFound, "", "there is no %s %.60q: create it first, or deploy it with belfry apply", t.kind, t.name))
-		}
-		if row.Refusal != nil {
-			continue
-		}
+// wait returns when all rows are checked. It may be called twice.
+func (c *checker) wait() {
+	if c.parts != nil {
+		c.parts <- c.pending
+		close(c.parts)
+		c.parts = nil
+	}
+	c.running.Wait()
+}
 
-		accepted++
-		keys.add(textOf(fields["key"]), row.Line)
+func (c *checker) check(row uncheckedRow) {
+	t := targetOfItem(row.fields)
 
-		if fault := runs.faultOf("the "+t.kind+" "+t.name, fields["data"]); fault != "" {
-			firstFault = cmp.Or(firstFault, r.place(*row)+": "+fault)
-			failing++
-		}
+	row.refuse(c.checkItem(row.Row, row.fields.text(dueField)))
+	if t.name != "" && !row.runs.found {
+		row.refuse(api.Errorf(api.NotFound, "", "there is no %s %.60q: create it first, or deploy it with belfry apply", t.kind, t.name))
+	}
+	if row.Refusal != nil {
+		return
 	}
 
-	if keys.repeated > 0 {
-		r.note("%s: %d of the rows repeat a key, so they do not all become items", keys.example, keys.repeated)
+	c.accepted++
+	c.keys.add(row.fields.text("key"), row.Line)
+
+	if fault := row.runs.faultOf("the "+t.kind+" "+t.name, row.fields.get("data")); fault != "" {
+		c.firstFault = cmp.Or(c.firstFault, c.in.place(row.Line)+": "+fault)
+		c.failing++
+	}
+}
+
+func (c *checker) addNotes(notes []string) []string {
+	if c.keys.repeated > 0 {
+		notes = append(notes, fmt.Sprintf("%s: %d of the rows repeat a key, so they do not all become items", c.keys.example, c.keys.repeated))
 	}
 
-	if failing > 0 {
-		note := fmt.Sprintf("%s: data is missing or wrong in %d of %d rows, whose runs will fail", firstFault, failing, accepted)
-		r.file.Notes = slices.Insert(r.file.Notes, 0, note)
+	if c.failing > 0 {
+		note := fmt.Sprintf("%s: data is missing or wrong in %d of %d rows, whose runs will fail", c.firstFault, c.failing, c.accepted)
+		notes = slices.Insert(notes, 0, note)
 	}
-	return nil
+	return notes
 }
 
 // keyLines finds the rows that have the key of an earlier one.
@@ -85,18 +128,18 @@ func (k *keyLines) add(key string, line int) {
 	}
 }
 
-func (r *importer) checkItem(by command.By, row Row, at string) error {
+func (c *checker) checkItem(row *Row, at string) error {
 	item := row.Item
 	if len(item) > api.PartBytesMax {
 		return api.Errorf(api.TooLarge, "", "the row has %d bytes, and its data may have %d: shorten it", len(item), api.DataBytesMax)
 	}
 
 	due, err := command.ParseTime("", at)
-	if err == nil && !r.in.Overdue && by.Now.Std().Sub(due.Std()) > OverdueMax {
-		return api.Errorf(api.InvalidTime, "overdue", "%s is more than a day ago: correct the time, or accept overdue rows", row.ShownDue(r.in.Offset))
+	if err == nil && !c.in.Overdue && c.by.Now.Std().Sub(due.Std()) > OverdueMax {
+		return api.Errorf(api.InvalidTime, "overdue", "%s is more than a day ago: correct the time, or accept overdue rows", row.ShownDue(c.in.Offset))
 	}
 
-	_, err = command.NewCreate(by, eventlog.EntityItem, item, "")
+	_, err = command.NewCreate(c.by, eventlog.EntityItem, item, "")
 	return err
 }
 
@@ -119,14 +162,13 @@ func (d definition) faultOf(owner string, data jsontext.Value) string {
 		return missing
 	}
 
-	members := membersOf(data)
-	for _, key := range slices.Sorted(maps.Keys(members)) {
-		wanted := d.data.member(key)
+	for _, m := range objectOf(data).sorted() {
+		wanted := d.data.member(m.name)
 		if wanted == nil {
-			return fmt.Sprintf("%s has no parameter %.60q", owner, key)
+			return fmt.Sprintf("%s has no parameter %.60q", owner, m.name)
 		}
-		if wanted.check(members[key]) != nil {
-			return fmt.Sprintf("%s takes another type for %.60q", owner, key)
+		if wanted.check(m.value) != nil {
+			return fmt.Sprintf("%s takes another type for %.60q", owner, m.name)
 		}
 	}
 	return ""

@@ -88,8 +88,8 @@ func hasDate(text string) bool {
 }
 
 // orderShownBy returns the order of a date that has only one reading; else "". 25/12/30 may begin with its year.
-func orderShownBy(text string) string {
-	part := yearLast.FindStringSubmatch(text)
+// part is the match of yearLast, or nil.
+func orderShownBy(part []string) string {
 	if part == nil {
 		return ""
 	}

@@ -55,13 +55,13 @@ func ReadDateList(text, order string) (DateList, error) {
 		return DateList{}, err
 	}
 
-	r := dateListReader{forms: newColumnForms(Import{DateOrder: order}), dates: map[string]bool{}}
+	r := dateListReader{forms: newColumnForms(Import{DateOrder: order}, nil), dates: map[string]bool{}}
 	lines := strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text), "\n")
 
 	for n, line := range lines {
 		lines[n] = strings.Join(strings.Fields(strings.TrimPrefix(line, "\ufeff")), " ")
 		for _, found := range listedDate.FindAllStringSubmatch(withoutName(lines[n]), -1) {
-			r.forms.observe(dueField, cell{text: found[1]}, n+1)
+			r.forms.timesOf(dueField).observe(cell{text: found[1]}, n+1)
 		}
 	}
 
@@ -81,7 +81,7 @@ func ReadDateList(text, order string) (DateList, error) {
 		}
 	}
 
-	if shown := r.forms.orders[dueField]; shown != nil && shown.isUsed {
+	if shown := r.forms.timesOf(dueField).order; shown.isUsed {
 		list.Notes = append(list.Notes, shown.note("the dates"))
 	}
 

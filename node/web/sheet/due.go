@@ -3,11 +3,10 @@ package sheet
 import (
 	"cmp"
 	"encoding/json/jsontext"
-	"encoding/json/v2"
 	"errors"
 	"fmt"
-	"maps"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -70,69 +69,41 @@ func joinTexts(date, clock cell) (string, error) {
 
 var midnightAtEnd = regexp.MustCompile(`(?i)[T\p{Zs}](0?0:00(:00(\.0+)?)?|12:00(:00)?\p{Zs}?AM)$`)
 
-// setDueTimesAndIDs gives the items their form in the API. It replaces local times by those in UTC, so that an item has the
-// same id in any zone. Belfry says what is wrong with a row that stays as it is.
-func (r *importer) setDueTimesAndIDs() {
-	rows := r.file.Rows
-	zones := make([]string, len(rows))
-	noted := map[string]bool{}
+// setDue replaces a local time by that in UTC, so that an item has the same id in any zone. It returns that zone, or "",
+// and whether it has changed a field. Belfry says what is wrong with a row that stays as it is.
+func (r *importer) setDue(row *Row, fields *object) (zone string, isChanged bool) {
+	isRenamed := plain(fields)
+	zoneName := cmp.Or(fields.text("time_zone"), r.in.Zone)
 
-	for n := range rows {
-		row := &rows[n]
-		fields := membersOf(row.Item)
-		if fields == nil {
-			continue
-		}
+	isReread, err := r.reread(row, fields)
+	row.refuse(err)
+	r.resolveFormerDue(row, *fields, zoneName)
 
-		renamed := plain(fields)
-		zoneName := cmp.Or(textOf(fields["time_zone"]), r.in.Zone)
+	isCompleted, err := r.complete(fields)
+	row.refuse(err)
 
-		isReread, err := r.reread(row, fields)
-		row.refuse(err)
-		r.resolveFormerDue(row, fields, zoneName)
-
-		completed, err := r.complete(fields)
-		row.refuse(err)
-
-		change, inUTC := r.toUTC(fields)
-		if inUTC {
-			zones[n] = zoneName
-		}
-
-		if r.in.Offset != "" {
-			change = "" // it concerns the time before the offset
-			row.refuse(r.applyOffset(fields, zoneName))
-		}
-
-		if change != "" && !noted[change] {
-			noted[change] = true
-			r.file.Notes = append(r.file.Notes, r.place(*row)+": "+change)
-		}
-		if renamed || isReread || completed || inUTC || r.in.Offset != "" {
-			row.Item = encode(fields)
-		}
+	change, inUTC := r.toUTC(fields)
+	if inUTC {
+		zone = zoneName
 	}
 
-	if r.in.TimeOfDay != "" && !r.usesTimeOfDay {
-		r.note("the chosen time of day is unused, since each due time has its own")
+	if r.in.Offset != "" {
+		change = "" // it concerns the time before the offset
+		row.refuse(r.applyOffset(fields, zoneName))
 	}
 
-	addIDs(rows, r.in.User, r.in.Salt)
-
-	for n, name := range zones { // the run may use it
-		rows[n].addField("time_zone", name)
+	if change != "" && !r.clockChanges[change] {
+		r.clockChanges[change] = true
+		r.notesOfTimes = append(r.notesOfTimes, r.in.place(row.Line)+": "+change)
 	}
-
-	if again := strings.TrimSpace(r.in.Values["again"]); again != "" {
-		r.addAgain(again)
-	}
+	return zone, isRenamed || isReread || isCompleted || inUTC || r.in.Offset != ""
 }
 
 // reread drops the end of a range from the due time, swaps its day and month if the user has chosen that, and reports
 // whether it has changed the time.
-func (r *importer) reread(row *Row, fields map[string]jsontext.Value) (bool, error) {
+func (r *importer) reread(row *Row, fields *object) (bool, error) {
 	due := row.due
-	due.text = textOf(fields[dueField])
+	due.text = fields.text(dueField)
 
 	text, err := r.forms.timeOf(dueField, due)
 	if r.in.Exact && errors.Is(err, errRange) { // programs write such files, so it is an offset from UTC
@@ -146,7 +117,7 @@ func (r *importer) reread(row *Row, fields map[string]jsontext.Value) (bool, err
 		return false, nil
 	}
 
-	fields[dueField] = encode(text)
+	fields.set(dueField, quote(text))
 	if end := rangeAtEnd(due.text).text; end == "" || r.in.Exact && likeOffset.MatchString(end) { // 0.7.0 has refused other ranges
 		row.keepFormer(dueField, cell{text: text, former: new(due.formerText())})
 	}
@@ -154,14 +125,14 @@ func (r *importer) reread(row *Row, fields map[string]jsontext.Value) (bool, err
 }
 
 // resolveFormerDue converts the due time that 0.7.0 has read, as 0.7.0 did before it made the id.
-func (r *importer) resolveFormerDue(row *Row, current map[string]jsontext.Value, zoneName string) {
+func (r *importer) resolveFormerDue(row *Row, current object, zoneName string) {
 	written, differs := row.former[dueField]
 	if !differs {
 		return
 	}
 
-	fields := maps.Clone(current)
-	fields[dueField] = encode(written)
+	fields := new(slices.Clone(current))
+	fields.set(dueField, quote(written))
 
 	_, err := r.complete(fields)
 	r.toUTC(fields)
@@ -170,36 +141,20 @@ func (r *importer) resolveFormerDue(row *Row, current map[string]jsontext.Value,
 		err = cmp.Or(err, r.applyOffset(fields, zoneName))
 	}
 
-	row.former[dueField] = textOf(fields[dueField])
+	row.former[dueField] = fields.text(dueField)
 	if err != nil || !isTime(row.former[dueField]) { // 0.7.0 has stored nothing
 		delete(row.former, dueField)
 	}
 }
 
-func (r *importer) place(row Row) string {
-	return fmt.Sprintf("%s %d", cmp.Or(r.in.Unit, "line"), row.Line)
-}
-
-// addField leaves the id as it is. It ignores an empty text.
-func (r *Row) addField(name, text string) {
-	if text != "" {
-		r.Item = fmt.Appendf(nil, `%s,%s:%s}`, r.Item[:len(r.Item)-1], encode(name), encode(text))
-	}
-}
-
-func (r *importer) addAgain(again string) {
-	for n := range r.file.Rows {
-		row := &r.file.Rows[n]
-		if fields := membersOf(row.Item); fields["key"] != nil && fields["again"] == nil {
-			row.addField("again", again)
-		}
-	}
+func (in Import) place(line int) string {
+	return fmt.Sprintf("%s %d", cmp.Or(in.Unit, "line"), line)
 }
 
 // complete rewrites a due time that the API would refuse, and reports whether it has.
-func (r *importer) complete(fields map[string]jsontext.Value) (bool, error) {
-	written := textOf(fields[dueField])
-	if r.isWorkbook && !r.forms.dueHasClock { // programs give dates the format of a time
+func (r *importer) complete(fields *object) (bool, error) {
+	written := fields.text(dueField)
+	if r.isWorkbook && !r.dueHasClock() { // programs give dates the format of a time
 		written = midnightAtEnd.ReplaceAllString(written, "")
 	}
 
@@ -226,8 +181,13 @@ func (r *importer) complete(fields map[string]jsontext.Value) (bool, error) {
 		return false, api.Errorf(api.InvalidTime, "time_of_day", "%.60q has no time of day: let a second column set the due time, or choose one time for all such rows", written)
 	}
 
-	fields[dueField] = encode(d.date + " " + clock)
+	fields.set(dueField, quote(d.date+" "+clock))
 	return true, nil
+}
+
+// dueHasClock reports whether a due time is not at midnight, or has a column of its own.
+func (r *importer) dueHasClock() bool {
+	return r.file.mapping.count(dueField) > 1 || r.forms.timesOf(dueField).hasClock
 }
 
 // about puts a subject before an error that continues a sentence.
@@ -245,16 +205,17 @@ func isTime(text string) bool {
 
 // toUTC replaces the local time of an item, and reports whether it has. If the clocks change just then, change says when
 // the item runs.
-func (r *importer) toUTC(fields map[string]jsontext.Value) (change string, ok bool) {
-	var text, zoneName string
-	if json.Unmarshal(fields[dueField], &text) != nil || fields["time_zone"] != nil && json.Unmarshal(fields["time_zone"], &zoneName) != nil {
+func (r *importer) toUTC(fields *object) (change string, ok bool) {
+	zone := fields.get("time_zone")
+	if zone != nil && zone.Kind() != jsontext.KindString && zone.Kind() != jsontext.KindNull {
 		return "", false
 	}
 
-	zoneName = cmp.Or(zoneName, r.in.Zone)
+	text := fields.text(dueField)
+	zoneName := cmp.Or(textOf(zone), r.in.Zone)
 	if zoneName == "" {
 		r.file.ReadAsUTC = r.file.ReadAsUTC || command.IsLocal(text)
-		if fields["time_zone"] == nil {
+		if zone == nil {
 			return "", false
 		}
 	}
@@ -264,8 +225,8 @@ func (r *importer) toUTC(fields map[string]jsontext.Value) (change string, ok bo
 		return "", false
 	}
 
-	delete(fields, "time_zone")
-	fields[dueField] = encode(at)
+	fields.remove("time_zone")
+	fields.set(dueField, quote(at.String()))
 	return change, true
 }
 
@@ -300,18 +261,18 @@ func checkOffset(offset string, zones command.Zones) error {
 	return nil
 }
 
-func (r *importer) applyOffset(fields map[string]jsontext.Value, zone string) error {
-	if fields["after"] != nil {
+func (r *importer) applyOffset(fields *object, zone string) error {
+	if fields.has("after") {
 		return api.Errorf(api.Invalid, "after", "an offset moves a due time, and this row has a delay: give it a due time")
 	}
 
-	at, err := command.ParseTime(dueField, textOf(fields[dueField]))
+	at, err := command.ParseTime(dueField, fields.text(dueField))
 	if err != nil {
 		return nil // Belfry refuses it
 	}
 
 	shift, clock := splitOffset(r.in.Offset)
 	at, err = r.zones.Shift(at, shift, clock, zone)
-	fields[dueField] = encode(at)
+	fields.set(dueField, encode(at))
 	return err
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -70,66 +71,88 @@ func exactFields(header sheetRow) ([]string, error) {
 }
 
 // itemOf makes an item of the cells that set its fields.
-func itemOf(cells map[string]cell) (jsontext.Value, error) {
-	item := map[string]any{}
-	data := map[string]any{}
+func itemOf(cells fieldCells) (jsontext.Value, error) {
+	item := make(object, 0, usualMembers)
+	data := make(object, 0, len(cells))
 
-	for field, c := range cells {
-		key, isData := strings.CutPrefix(field, dataColumn)
+	for _, c := range cells {
+		text := c.textFor(c.field)
+
 		switch {
-		case isData:
-			data[key] = c.textFor(field)
-		case field == "retry" && strings.Trim(c.text, "0123456789") == "":
-			item[field] = map[string]any{"max_attempts": jsontext.Value(cmp.Or(strings.TrimLeft(c.text, "0"), "0"))}
-		case (field == "data" || field == "retry") && jsontext.Value(c.text).IsValid():
-			item[field] = jsontext.Value(c.text)
+		case !utf8.ValidString(c.field) || !utf8.ValidString(text): // only a flag can have such bytes
+			return nil, api.Errorf(api.Invalid, "", "the value of %.60q is not UTF-8: correct it", c.field)
+		case isArgument(c.field):
+			data = append(data, member{c.key(), quote(text)})
+		case c.field == "retry" && strings.Trim(text, "0123456789") == "":
+			attempts := jsontext.Value(cmp.Or(strings.TrimLeft(text, "0"), "0"))
+			item.set(c.field, object{{"max_attempts", attempts}}.json())
+		case (c.field == "data" || c.field == "retry") && jsontext.Value(text).IsValid():
+			item.set(c.field, encode(jsontext.Value(text)))
 		default:
-			item[field] = c.textFor(field) // Belfry checks it
+			item.set(c.field, quote(text)) // Belfry checks it
 		}
 	}
 
 	if len(data) > 0 {
-		if err := addJSON(data, cells["data"].text); err != nil {
+		if err := addJSON(&data, cells.get("data").text); err != nil {
 			return nil, err
 		}
-		item["data"] = data
+		item.set("data", data.sorted().json())
 	}
-	return json.Marshal(item, json.Deterministic(true))
+	return item.sorted().json(), nil
 }
 
 // addJSON adds the arguments in the cell of the column data.
-func addJSON(data map[string]any, text string) error {
+func addJSON(data *object, text string) error {
+	if text == "" {
+		return nil
+	}
+
 	var more map[string]jsontext.Value
-	if text != "" && json.Unmarshal([]byte(text), &more) != nil {
+	if json.Unmarshal([]byte(text), &more) != nil {
 		return api.Errorf(api.Invalid, "data", "data must be a JSON object, not %.200s", text)
 	}
 
-	for key, value := range more {
-		if _, twice := data[key]; twice {
-			return api.Errorf(api.Invalid, "data", "%q is in data and in a column of its own: remove one", key)
+	for _, argument := range *data {
+		if more[argument.name] != nil {
+			return api.Errorf(api.Invalid, "data", "%q is in data and in a column of its own: remove one", argument.name)
 		}
-		data[key] = value
+	}
+
+	for key, value := range more {
+		*data = append(*data, member{key, encode(value)})
 	}
 	return nil
 }
 
 // plain gives the fields of an item their names and forms in the API, and reports whether it has changed some. Other
 // programs write "Run Date Time", and 1.0 or "1" for the priority 1.
-func plain(fields map[string]jsontext.Value) (changed bool) {
-	for written, value := range fields {
-		if name := fieldName(written); name != written && isColumn(name) && fields[name] == nil {
-			fields[name], changed = value, true
-			delete(fields, written)
+func plain(fields *object) (changed bool) {
+	var renamed []string
+	for _, field := range *fields {
+		if name := fieldName(field.name); name != field.name && isColumn(name) && !fields.has(name) {
+			fields.set(name, fields.get(field.name))
+			renamed = append(renamed, field.name)
 		}
 	}
-	var priority string
-	if json.Unmarshal(fields["priority"], &priority) != nil { // some programs write all values as text
-		priority = string(fields["priority"])
+
+	for _, name := range renamed {
+		fields.remove(name)
+		changed = true
 	}
+
+	written := fields.get("priority")
+	if written == nil {
+		return changed
+	}
+
+	priority := cmp.Or(textOf(written), string(written)) // some programs write all values as text
 	if number, err := strconv.ParseFloat(priority, 64); err == nil && math.Abs(number) <= api.PriorityMax {
 		short := jsontext.Value(strconv.AppendFloat(nil, number, 'f', -1, 64))
-		changed = changed || string(short) != string(fields["priority"])
-		fields["priority"] = short
+		if string(short) != string(written) {
+			fields.set("priority", short)
+			changed = true
+		}
 	}
 	return changed
 }

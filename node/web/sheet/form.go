@@ -2,6 +2,7 @@ package sheet
 
 import (
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
 	"strings"
@@ -24,12 +25,24 @@ type columnForms struct {
 	order, mark string // chosen by the user, or ""
 	// pointIsDecimal is true if commas separate the cells. Elsewhere 1.234 may be a thousand and more.
 	pointIsDecimal bool
-	dueHasClock    bool // a due time is not at midnight
 
-	orders, marks            map[string]*evidence    // by field
-	dates                    map[string]*columnDates // by field
-	hasRanges, mayHaveRanges map[string]bool         // by field
-	currencies               map[string][]string     // by field; the first two
+	// A column is searched when one of its cells first needs that. Most columns are text, and never are.
+	cellsOf    cellsOf
+	times      map[string]*timeForm // by field
+	marks      map[string]*evidence // by field
+	currencies map[string][]string  // by field; the first two
+}
+
+// cellsOf returns the cells of a field, with their lines.
+type cellsOf func(field string) iter.Seq2[int, cell]
+
+// timeForm is what a column shows of its dates and times.
+type timeForm struct {
+	order evidence
+	dates columnDates
+
+	hasRanges, mayHaveRanges bool
+	hasClock                 bool // a time is not at midnight
 }
 
 // evidence has the first cell of a column that shows each form.
@@ -38,67 +51,102 @@ type evidence struct {
 	isUsed   bool // it has decided a cell
 }
 
-func newColumnForms(in Import) *columnForms {
+func newColumnForms(in Import, cells cellsOf) *columnForms {
 	return &columnForms{
-		order: in.DateOrder, mark: in.DecimalMark,
-		orders: map[string]*evidence{}, marks: map[string]*evidence{}, dates: map[string]*columnDates{},
-		hasRanges: map[string]bool{}, mayHaveRanges: map[string]bool{}, currencies: map[string][]string{},
-	}
-}
-
-func (f *columnForms) observe(field string, c cell, line int) {
-	hasForm := !c.isNumber && len(c.text) <= formBytesMax && strings.ContainsAny(c.text, "0123456789")
-	if !hasForm || field != dueField && !isArgument(field) {
-		return
-	}
-
-	record := func(all map[string]*evidence, form string) {
-		if form == "" {
-			return
-		}
-
-		if all[field] == nil {
-			all[field] = &evidence{examples: map[string]string{}}
-		}
-		if all[field].examples[form] == "" {
-			all[field].examples[form] = fmt.Sprintf("%.60q in line %d", c.text, line)
-		}
-	}
-
-	f.observeRange(field, c)
-	f.observeDate(field, c, line)
-	record(f.orders, orderShownBy(c.text))
-	if field == dueField {
-		f.dueHasClock = f.dueHasClock || strings.Contains(midnightAtEnd.ReplaceAllString(c.text, ""), ":")
-		return
-	}
-
-	amount, sign := cutCurrency(c.text)
-	record(f.marks, markShownBy(amount))
-
-	if seen := f.currencies[field]; sign != "" && len(seen) < 2 && !slices.Contains(seen, sign) {
-		f.currencies[field] = append(seen, sign)
+		order: in.DateOrder, mark: in.DecimalMark, cellsOf: cells,
+		times: map[string]*timeForm{}, marks: map[string]*evidence{}, currencies: map[string][]string{},
 	}
 }
 
 // formBytesMax spares long texts the search for a date or a number.
 const formBytesMax = 100
 
-// checkCurrency allows one currency in a column, since the function gets only the amount.
-func (f *columnForms) checkCurrency(field, sign string) error {
-	if seen := f.currencies[field]; sign != "" && len(seen) > 1 {
+// search calls observe for the cells of a field that may show a form.
+func (f *columnForms) search(field string, observe func(c cell, line int)) {
+	if f.cellsOf == nil { // a value stands alone
+		return
+	}
+
+	for line, c := range f.cellsOf(field) {
+		if !c.isNumber && len(c.text) <= formBytesMax && strings.ContainsAny(c.text, "0123456789") {
+			observe(c, line)
+		}
+	}
+}
+
+func (f *columnForms) timesOf(field string) *timeForm {
+	if f.times[field] == nil {
+		f.times[field] = &timeForm{}
+		f.search(field, f.times[field].observe)
+	}
+	return f.times[field]
+}
+
+func (t *timeForm) observe(c cell, line int) {
+	numbers := yearLast.FindStringSubmatch(c.text)
+
+	t.observeRange(c)
+	t.dates.observe(c, numbers, line)
+	t.order.record(orderShownBy(numbers), c, line)
+	t.hasClock = t.hasClock || strings.Contains(c.text, ":") && strings.Contains(midnightAtEnd.ReplaceAllString(c.text, ""), ":")
+}
+
+func (f *columnForms) marksOf(field string) *evidence {
+	if f.marks[field] != nil {
+		return f.marks[field]
+	}
+
+	shown := &evidence{}
+	f.search(field, func(c cell, line int) {
+		amount, _ := cutCurrency(c.text)
+		shown.record(markShownBy(amount), c, line)
+	})
+
+	f.marks[field] = shown
+	return shown
+}
+
+func (e *evidence) record(form string, c cell, line int) {
+	if form == "" || e.examples[form] != "" {
+		return
+	}
+
+	if e.examples == nil {
+		e.examples = map[string]string{}
+	}
+	e.examples[form] = fmt.Sprintf("%.60q in line %d", c.text, line)
+}
+
+// checkCurrency allows one currency in a column, since the function gets only the amount. Call it for a cell that has one.
+func (f *columnForms) checkCurrency(field string) error {
+	seen, isKnown := f.currencies[field]
+	if !isKnown {
+		f.search(field, func(c cell, _ int) {
+			if _, sign := cutCurrency(c.text); sign != "" && len(seen) < 2 && !slices.Contains(seen, sign) {
+				seen = append(seen, sign)
+			}
+		})
+		f.currencies[field] = seen
+	}
+
+	if len(seen) > 1 {
 		return fmt.Errorf("is in a column with both %s and %s: put the currency in a column of its own", seen[0], seen[1])
 	}
 	return nil
 }
 
 // orderOf returns "" if the order of a column's dates is open. Call it only for a date that needs an order.
-func (f *columnForms) orderOf(field string) string { return decide(f.order, f.orders[field]) }
+func (f *columnForms) orderOf(field string) string {
+	if f.order != "" {
+		return f.order
+	}
+	return f.timesOf(field).order.decide()
+}
 
 // explain names the cells that disagree, if an error asks for the order of a column's dates.
 func (f *columnForms) explain(field string, err error) error {
-	shown := f.orders[field]
-	if api.FieldOf(err) != "date_order" || f.order != "" || shown == nil || len(shown.examples) < 2 {
+	shown := f.timesOf(field).order
+	if api.FieldOf(err) != "date_order" || f.order != "" || len(shown.examples) < 2 {
 		return err
 	}
 	return api.Errorf(api.InvalidTime, "date_order", "is in a column with both %s and %s: correct one, or choose the order of day and month", shown.examples[dayFirst], shown.examples[monthFirst])
@@ -106,56 +154,59 @@ func (f *columnForms) explain(field string, err error) error {
 
 // markOf is like orderOf, for the decimal mark. If the file suggests a point while the column shows a comma, it stays open.
 func (f *columnForms) markOf(field string, suggestsPoint bool) string {
-	shown := f.marks[field]
+	if f.mark != "" {
+		return f.mark
+	}
 
-	switch {
-	case f.mark != "" || !suggestsPoint:
-		return decide(f.mark, shown)
-	case shown != nil && shown.examples[point] == "":
+	switch shown := f.marksOf(field); {
+	case !suggestsPoint:
+		return shown.decide()
+	case shown.only() == comma:
 		return ""
 	}
 	return point
 }
 
-func decide(chosen string, shown *evidence) string {
-	if chosen != "" || shown == nil || len(shown.examples) > 1 {
-		return chosen
-	}
-
-	shown.isUsed = true
-	return shown.form()
+// decide is only, for a cell that takes this form.
+func (e *evidence) decide() string {
+	form := e.only()
+	e.isUsed = form != ""
+	return form
 }
 
 // only returns "" unless the cells show one form.
 func (e *evidence) only() string {
-	if e == nil || len(e.examples) > 1 {
-		return ""
+	if len(e.examples) == 1 {
+		for form := range e.examples {
+			return form
+		}
 	}
-	return e.form()
+	return ""
 }
-
-func (e *evidence) form() string { return slices.Min(slices.Collect(maps.Keys(e.examples))) }
 
 func (e *evidence) note(cells string) string {
 	words := map[string]string{dayFirst: "day first", monthFirst: "month first", point: "with a decimal point", comma: "with a decimal comma"}
-	return fmt.Sprintf("%s are read %s, as %s shows", cells, words[e.form()], e.examples[e.form()])
+	return fmt.Sprintf("%s are read %s, as %s shows", cells, words[e.only()], e.examples[e.only()])
 }
 
 // notes say what the columns have decided, since one wrong cell could decide for all.
 func (f *columnForms) notes() (notes []string) {
-	for _, all := range []map[string]*evidence{f.orders, f.marks} {
-		for _, field := range slices.Sorted(maps.Keys(all)) {
-			shown := all[field]
-			if !shown.isUsed {
-				continue
-			}
+	add := func(field string, shown *evidence) {
+		cells := "the due dates"
+		if key, isData := strings.CutPrefix(field, dataColumn); isData {
+			cells = fmt.Sprintf("the cells of %q", key)
+		}
 
-			cells := "the due dates"
-			if key, isData := strings.CutPrefix(field, dataColumn); isData {
-				cells = fmt.Sprintf("the cells of %q", key)
-			}
+		if shown.isUsed {
 			notes = append(notes, shown.note(cells))
 		}
+	}
+
+	for _, field := range slices.Sorted(maps.Keys(f.times)) {
+		add(field, &f.times[field].order)
+	}
+	for _, field := range slices.Sorted(maps.Keys(f.marks)) {
+		add(field, f.marks[field])
 	}
 	return append(notes, f.notesOfSwaps()...)
 }

@@ -32,15 +32,15 @@ func column(t *testing.T, in Import, field string, cells ...string) string {
 
 	var got []string
 	for _, row := range f.Rows {
-		fields := membersOf(row.Item)
+		fields := objectOf(row.Item)
 
 		switch key, isData := strings.CutPrefix(field, dataColumn); {
 		case row.Refusal != nil:
 			got = append(got, "refused:"+row.Refusal.Field)
 		case isData:
-			got = append(got, string(membersOf(fields["data"])[key]))
+			got = append(got, string(objectOf(fields.get("data")).get(key)))
 		default:
-			got = append(got, string(fields[field]))
+			got = append(got, string(fields.get(field)))
 		}
 	}
 	return strings.Join(append(got, f.Notes...), " ")

@@ -119,7 +119,7 @@ func hasFormat(text, format string) bool {
 		_, isNumber := readNumber(text, point)
 		return isNumber && !strings.ContainsAny(text, ", '") || format == "fraction" && fraction.MatchString(text)
 	case "date", "date-time", "offset-date-time":
-		reader := cellReader{cell: cell{text: text}, forms: &columnForms{}}
+		reader := cellReader{cell: cell{text: text}, forms: newColumnForms(Import{}, nil)}
 		plain, err := reader.formatted(format)
 		day := len("2099-01-05")
 		return err == nil && (plain == text || strings.HasPrefix(text, plain[:day]) && len(plain) > day && isISOClock(text[day+1:]))

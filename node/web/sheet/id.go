@@ -1,11 +1,9 @@
 package sheet
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"encoding/base32"
 	"encoding/json/jsontext"
-	"encoding/json/v2"
 	"fmt"
 	"slices"
 	"strconv"
@@ -15,56 +13,70 @@ import (
 	"github.com/belfryhq/belfry/node/command"
 )
 
-// addIDs gives each item without an id one that is a hash of its content, the user and the salt. So Belfry recognizes an
-// item that is sent again. With another salt, people store the same file once more.
-func addIDs(rows []Row, user, salt string) {
-	ids := newIDs(user, salt)
-	formerIDs := newIDs(user, salt)
-	hasFormer := slices.ContainsFunc(rows, func(row Row) bool { return len(row.former) > 0 })
-
-	for n := range rows {
-		row := &rows[n]
-
-		fields := membersOf(row.Item)
-		if fields == nil || fields["id"] != nil {
-			continue // if it is not an item, Belfry refuses it
-		}
-
-		comma := ","
-		if len(fields) == 0 {
-			comma = ""
-		}
-
-		id := ids.next(fields)
-		row.DerivedID = true
-		row.Item = slices.Concat([]byte(`{"id":"`+id+`"`+comma), bytes.TrimSpace(row.Item)[1:])
-
-		if hasFormer {
-			row.restoreFormer(fields)
-			row.FormerID = formerIDs.next(fields)
-			row.former = nil // to free its memory
-		}
-		if row.FormerID == id {
-			row.FormerID = ""
-		}
-	}
-}
-
-// ids derives the ids of a file. Equal rows get different ones.
+// ids derives the ids of a file's items from their content, the user and the salt. So Belfry recognizes an item that is
+// sent again. With another salt, people store the same file once more.
 type ids struct {
-	user, salt string
-	equal      map[[sha256.Size]byte]int
+	prefix string // of each content
+	equal  map[[sha256.Size]byte]equalRows
 }
 
-func newIDs(user, salt string) ids { return ids{user, salt, map[[sha256.Size]byte]int{}} }
+// equalRows counts the rows with one content, since each needs an id of its own.
+type equalRows struct{ now, former int }
 
-func (i ids) next(fields map[string]jsontext.Value) string {
-	content := fmt.Appendf(nil, "%q %q %s ", i.user, i.salt, canonicalItem(fields))
-
-	first := sha256.Sum256(append(content, '1'))
-	i.equal[first]++
-	return idOf(strconv.AppendInt(content, int64(i.equal[first]), 10))
+func newIDs(user, salt string) ids {
+	return ids{fmt.Sprintf("%q %q ", user, salt), map[[sha256.Size]byte]equalRows{}}
 }
+
+// add gives an item its id, unless it has one.
+func (i ids) add(row *Row, fields *object) {
+	if fields.has("id") {
+		return
+	}
+
+	content, hash := i.contentOf(slices.Clone(*fields))
+	equal := i.equal[hash]
+	equal.now++
+	i.equal[hash] = equal
+
+	id := numbered(content, equal.now)
+
+	hasFormer := len(row.former) > 0
+	if hasFormer {
+		content, hash = i.contentOf(row.formerFields(slices.Clone(*fields)))
+	}
+
+	equal = i.equal[hash]
+	equal.former++
+	i.equal[hash] = equal
+
+	if hasFormer || equal.former != equal.now {
+		row.FormerID = numbered(content, equal.former)
+	}
+	if row.FormerID == id {
+		row.FormerID = ""
+	}
+
+	*fields = slices.Insert(*fields, 0, member{"id", quote(id)})
+	row.DerivedID = true
+	row.former = nil // to free its memory
+}
+
+// contentOf returns the same text for the same item, and may change the fields. Their order and the format of the time do
+// not matter, because spreadsheets change the format.
+func (i ids) contentOf(fields object) (content []byte, hash [sha256.Size]byte) {
+	if at, err := command.ParseTime("", fields.text(dueField)); err == nil {
+		fields.set(dueField, quote(at.String()))
+	}
+
+	item := fields.sorted().json()
+	_ = item.Format(jsontext.ReorderRawObjects(true), lenient) // it is valid
+
+	content = slices.Concat([]byte(i.prefix), item, []byte(" "))
+	return content, sha256.Sum256(content)
+}
+
+// numbered returns the id of the nth row with a content.
+func numbered(content []byte, n int) string { return idOf(strconv.AppendInt(content, int64(n), 10)) }
 
 // NextID returns the id for a row whose derived id belongs to an item that will not run.
 func NextID(id string) string { return idOf([]byte(id)) }
@@ -86,49 +98,30 @@ func (r *Row) keepFormer(field string, c cell) {
 	r.former[field] = c.formerText()
 }
 
-// restoreFormer changes the fields of the row's item to those that 0.7.0 has hashed.
-func (r Row) restoreFormer(fields map[string]jsontext.Value) {
-	if len(r.former) == 0 {
-		return
-	}
+// formerFields changes the fields of the row's item to those that 0.7.0 has hashed.
+func (r *Row) formerFields(fields object) object {
+	data := objectOf(fields.get("data"))
 
-	data := membersOf(fields["data"])
 	for field, text := range r.former {
-		members := fields
+		members := &fields
 		name, isData := strings.CutPrefix(field, dataColumn)
 		if isData {
-			members = data
+			members = &data
 		}
 
-		members[name] = encode(text)
+		members.set(name, quote(text))
 		if text == "" {
-			delete(members, name)
+			members.remove(name)
 		}
 
 		if isData {
-			fields["data"] = encode(data)
+			fields.set("data", data.json())
 		}
 		if isData && len(data) == 0 {
-			delete(fields, "data")
+			fields.remove("data")
 		}
 	}
-}
-
-// canonicalItem returns the same text for the same item. The order of the fields and the format of
-// the time do not matter, because spreadsheets change the format.
-func canonicalItem(fields map[string]jsontext.Value) jsontext.Value {
-	var at string
-	if json.Unmarshal(fields["run_date_time"], &at) == nil {
-		if t, err := command.ParseTime("", at); err == nil {
-			fields["run_date_time"], _ = json.Marshal(t.String()) // digits
-		}
-	}
-	text, err := json.Marshal(fields, json.Deterministic(true), lenient())
-	content := jsontext.Value(text)
-	if err == nil {
-		_ = content.Format(jsontext.ReorderRawObjects(true), lenient()) // it is valid
-	}
-	return content
+	return fields
 }
 
 // idLength is the length of Belfry's ids without their prefix.

@@ -1,11 +1,11 @@
 package sheet
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json/jsontext"
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 	"time"
@@ -111,16 +111,10 @@ type Row struct {
 	// HasWrongType says that a cell does not fit its parameter, so the row is refused.
 	HasWrongType bool
 
-	cells []argument
+	cells fieldCells // of the arguments, which have no type of their own
 	due   cell
 	// former has the texts that 0.7.0 gave the fields, where the item now has others. FormerID is a hash of these.
 	former map[string]string
-}
-
-// argument is a key of the data whose value is a cell, and so has no type of its own.
-type argument struct {
-	key string
-	cell
 }
 
 func (r *Row) refuse(err error) {
@@ -148,16 +142,20 @@ type importer struct {
 	zones   command.Zones
 	targets definitions
 	forms   *columnForms
+	ids     ids
 	file    File
 
 	isWorkbook    bool
 	usesTimeOfDay bool // a due date has no time of day
+	notesOfTimes  []string
+	clockChanges  map[string]bool // those that have a note
 }
 
 func (in Import) read(ctx context.Context, now time.Time, most limits, lookUp lookUp) (*File, error) {
 	in.Offset = strings.TrimSpace(in.Offset)
 
-	r := &importer{in: in, limits: most, zones: new(zone.Database).Load, forms: newColumnForms(in)}
+	r := &importer{in: in, limits: most, zones: new(zone.Database).Load, ids: newIDs(in.User, in.Salt), clockChanges: map[string]bool{}}
+	r.forms = newColumnForms(in, r.cellsOf)
 	r.targets = definitions{lookUp: r.forgiving(lookUp), most: most.targets, known: map[target]definition{}}
 
 	if err := r.checkChoices(); err != nil {
@@ -171,17 +169,8 @@ func (in Import) read(ctx context.Context, now time.Time, most limits, lookUp lo
 		}
 	}
 
-	r.setDueTimesAndIDs()
-	r.addZoneToDelays()
-
-	if err := r.applyTypes(); err != nil {
+	if err := r.finishRows(now); err != nil {
 		return nil, err
-	}
-
-	if in.Check {
-		if err := r.check(now); err != nil {
-			return nil, err
-		}
 	}
 
 	r.file.Notes = append(r.file.Notes, r.forms.notes()...)
@@ -206,20 +195,19 @@ func (r *importer) checkChoices() error {
 	return cmp.Or(checkDateOrder(in.DateOrder), checkOffset(in.Offset, r.zones))
 }
 
-// addZoneToDelays gives the chosen zone to the items with after, whose runs may use it.
-func (r *importer) addZoneToDelays() {
-	if r.in.Zone == "" || r.in.Zone == "UTC" {
-		return
-	}
+// cellsOf returns the cells that set the due time or an argument, with their lines.
+func (r *importer) cellsOf(field string) iter.Seq2[int, cell] {
+	return func(yield func(int, cell) bool) {
+		for n := range r.file.Rows {
+			row := &r.file.Rows[n]
 
-	for n := range r.file.Rows {
-		row := &r.file.Rows[n]
-		if !bytes.Contains(row.Item, []byte(`"after"`)) {
-			continue
-		}
-
-		if fields := membersOf(row.Item); fields["after"] != nil && fields["time_zone"] == nil {
-			row.Set("time_zone", r.in.Zone)
+			c := row.due
+			if field != dueField {
+				c = row.cells.get(field)
+			}
+			if !yield(row.Line, c) {
+				return
+			}
 		}
 	}
 }

@@ -3,45 +3,163 @@ package sheet
 import (
 	"encoding/json/jsontext"
 	"encoding/json/v2"
+	"slices"
+	"strings"
 )
 
 // Field returns a field of the item; "" unless it is a string.
-func (r Row) Field(name string) string { return textOf(membersOf(r.Item)[name]) }
+func (r Row) Field(name string) string { return objectOf(r.Item).text(name) }
 
 // Has reports whether the item has a field.
-func (r Row) Has(name string) bool { return membersOf(r.Item)[name] != nil }
+func (r Row) Has(name string) bool { return objectOf(r.Item).has(name) }
 
 // Set changes a field of the item, or removes it if the value is nil.
 func (r *Row) Set(name string, value any) {
-	fields := membersOf(r.Item)
+	fields := objectOf(r.Item)
 
-	fields[name] = encode(value)
 	if value == nil {
-		delete(fields, name)
+		fields.remove(name)
+	} else {
+		fields.set(name, encode(value))
 	}
-	r.Item = encode(fields)
+	r.Item = encode(fields.sorted().json())
+}
+
+// object is a JSON object that is split into its members, so that the steps of an import need not parse it again. It
+// keeps their order, and duplicate names, for which Belfry refuses the row. Of duplicates, the last counts.
+type object []member
+
+type member struct {
+	name  string
+	value jsontext.Value
+}
+
+// objectOf returns nil unless the value is an object. The members share its memory.
+func objectOf(value jsontext.Value) object {
+	s := splitter{whole: value, members: make(object, 0, usualMembers)}
+	if value.Kind() != jsontext.KindBeginObject || json.Unmarshal(value, &s, lenient) != nil {
+		return nil
+	}
+	return s.members
+}
+
+// usualMembers has room for the fields of most items.
+const usualMembers = 8
+
+// splitter finds the members of an object. It takes a third of the time of decoding them into a map.
+type splitter struct {
+	whole   jsontext.Value
+	members object
+}
+
+// UnmarshalJSONFrom implements [json.UnmarshalerFrom].
+func (s *splitter) UnmarshalJSONFrom(d *jsontext.Decoder) error {
+	_, err := d.ReadToken()
+
+	for err == nil && d.PeekKind() != jsontext.KindEndObject {
+		var name jsontext.Token
+		if name, err = d.ReadToken(); err != nil {
+			return err
+		}
+		next := member{name: name.String()}
+
+		next.value, err = d.ReadValue()
+		end := int(d.InputOffset())
+		next.value = s.whole[end-len(next.value) : end : end] // the decoder's own is void after its next call
+
+		s.members = append(s.members, next)
+	}
+
+	if err == nil {
+		_, err = d.ReadToken()
+	}
+	return err
+}
+
+// get returns nil if the object has no such member.
+func (o object) get(name string) jsontext.Value {
+	for _, m := range slices.Backward(o) {
+		if m.name == name {
+			return m.value
+		}
+	}
+	return nil
+}
+
+func (o object) has(name string) bool { return o.get(name) != nil }
+
+// text returns "" unless the member is a string.
+func (o object) text(name string) string { return textOf(o.get(name)) }
+
+func (o *object) set(name string, value jsontext.Value) {
+	for n := len(*o) - 1; n >= 0; n-- {
+		if (*o)[n].name == name {
+			(*o)[n].value = value
+			return
+		}
+	}
+	*o = append(*o, member{name, value})
+}
+
+func (o *object) remove(name string) {
+	*o = slices.DeleteFunc(*o, func(m member) bool { return m.name == name })
+}
+
+// sorted orders the members by name and drops duplicates, in place.
+func (o object) sorted() object {
+	slices.SortStableFunc(o, func(a, b member) int { return strings.Compare(a.name, b.name) })
+
+	unique := o[:0]
+	for n, m := range o {
+		if n+1 == len(o) || o[n+1].name != m.name {
+			unique = append(unique, m)
+		}
+	}
+	return unique
+}
+
+func (o object) json() jsontext.Value {
+	size := len("{}")
+	for _, m := range o {
+		size += len(m.name) + len(m.value) + len(`"":,`)
+	}
+
+	text := append(make(jsontext.Value, 0, size), '{')
+	for n, m := range o {
+		if n > 0 {
+			text = append(text, ',')
+		}
+
+		text, _ = jsontext.AppendQuote(text, m.name) // invalid UTF-8 becomes U+FFFD
+		text = append(text, ':')
+		text = append(text, m.value...)
+	}
+	return append(text, '}')
 }
 
 // lenient accepts invalid UTF-8 and duplicate names, so that Belfry refuses only the row that has them.
-func lenient() json.Options {
-	return json.JoinOptions(jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
-}
+var lenient = json.JoinOptions(jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
 
-// membersOf returns nil unless the value is an object.
-func membersOf(value jsontext.Value) (members map[string]jsontext.Value) {
-	if json.Unmarshal(value, &members, lenient()) != nil {
-		return nil
+// textOf returns "" unless the value is a string.
+func textOf(value jsontext.Value) string {
+	if value.Kind() != jsontext.KindString {
+		return ""
 	}
-	return members
+
+	text, _ := jsontext.AppendUnquote(make([]byte, 0, usualTextBytes), value) // invalid UTF-8 becomes U+FFFD
+	return string(text)
 }
 
-func textOf(value jsontext.Value) (text string) {
-	_ = json.Unmarshal(value, &text, lenient()) // it stays "" for another type
-	return text
+// usualTextBytes has room for a time or a name.
+const usualTextBytes = 64
+
+func quote(text string) jsontext.Value {
+	value, _ := jsontext.AppendQuote(make([]byte, 0, len(text)+len(`""`)), text) // invalid UTF-8 becomes U+FFFD
+	return value
 }
 
-// encode writes strings, and values that were read from JSON.
+// encode writes values that always have JSON, such as those that were read from it.
 func encode(value any) jsontext.Value {
-	text, _ := json.Marshal(value, json.Deterministic(true), lenient()) // these always have JSON
+	text, _ := json.Marshal(value, json.Deterministic(true), lenient)
 	return text
 }

@@ -24,6 +24,19 @@ type Column struct {
 type mapping struct {
 	columns []Column
 	values  map[string]pattern
+	byField []int // see orderByField
+}
+
+// orderByField returns the columns that set another field than the due time, in the order of fieldCells.
+func (m mapping) orderByField() (columns []int) {
+	for n, c := range m.columns {
+		if c.Field != "" && c.Field != dueField {
+			columns = append(columns, n)
+		}
+	}
+
+	slices.SortStableFunc(columns, func(a, b int) int { return cmp.Compare(m.columns[a].Field, m.columns[b].Field) })
+	return columns
 }
 
 func (m mapping) sets(field string) bool {

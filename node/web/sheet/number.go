@@ -52,6 +52,10 @@ func readNumber(text, mark string) (n number, ok bool) {
 
 // cutCurrency returns the amount in a cell, and its currency or "".
 func cutCurrency(text string) (amount, sign string) {
+	if !strings.ContainsFunc(text, func(r rune) bool { return unicode.In(r, unicode.Sc, unicode.Zs) }) { // this spares most cells the search
+		return text, ""
+	}
+
 	part := withCurrency.FindStringSubmatch(text)
 	if part == nil {
 		return text, ""
@@ -97,8 +101,10 @@ func (r cellReader) number(isWhole bool) (number, error) {
 		return number{}, errors.New("is not a number: write it like 1200, without a unit")
 	}
 
-	if err := r.forms.checkCurrency(r.field, sign); err != nil {
-		return number{}, err
+	if sign != "" {
+		if err := r.forms.checkCurrency(r.field); err != nil {
+			return number{}, err
+		}
 	}
 
 	mark := r.forms.mark

@@ -188,11 +188,11 @@ func TestPreview(t *testing.T) {
 
 // Earlier releases stored cells as strings, and dropped the zone. Their rows must not look new.
 func TestTypesZonesAndMappingKeepTheID(t *testing.T) {
-	earlier := []Row{{Item: []byte(`{"name":"Reminder","function":"refund","run_date_time":"2099-01-05T08:00:00Z","data":{"refund":"false"}}`)}}
-	addIDs(earlier, "admin", "")
+	earlier := objectOf([]byte(`{"name":"Reminder","function":"refund","run_date_time":"2099-01-05T08:00:00Z","data":{"refund":"false"}}`))
+	newIDs("admin", "").add(&Row{}, &earlier)
 
 	got := outcome(Import{Zone: "Europe/Berlin", DateOrder: "dmy"}, "Due;Refund\n5.1.2099 9:00;false")
-	if id := earlier[0].Field("id"); !strings.Contains(got, id) {
+	if id := earlier.text("id"); !strings.Contains(got, id) {
 		t.Errorf("got %s, want the id %s", got, id)
 	}
 }

@@ -69,16 +69,16 @@ func isISODate(text string) bool {
 
 // observeRange looks for a range that cannot be a time with an offset. Programs write offsets, so one follows only a date
 // in their form.
-func (f *columnForms) observeRange(field string, c cell) {
+func (t *timeForm) observeRange(c cell) {
 	r := rangeAtEnd(c.text)
 	isAlone := r.text == c.text
 
 	switch {
 	case r.text == "":
 	case !likeOffset.MatchString(r.text), !isAlone && !isISODate(c.text), r.goesForward && (isAlone || c.hasOwnClock):
-		f.hasRanges[field] = true
+		t.hasRanges = true
 	case r.goesForward:
-		f.mayHaveRanges[field] = true
+		t.mayHaveRanges = true
 	}
 }
 
@@ -90,9 +90,9 @@ func (f *columnForms) withoutEnd(field string, c cell) (string, error) {
 	switch {
 	case r.text == "":
 		return c.text, nil
-	case !likeOffset.MatchString(r.text), f.hasRanges[field]:
+	case !likeOffset.MatchString(r.text), f.timesOf(field).hasRanges:
 		return strings.TrimSuffix(c.text, r.text) + r.start, nil
-	case f.mayHaveRanges[field], c.hasOwnClock:
+	case f.timesOf(field).mayHaveRanges, c.hasOwnClock:
 		return "", errRange
 	}
 	return c.text, nil

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sort"
 	"strings"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -21,24 +22,54 @@ func (r *importer) rowOf(m mapping, from sheetRow) Row {
 	m.takeExamples(from)
 
 	cells := m.cellsOf(from, &row)
-	r.in.addDefaults(cells)
+	r.in.addDefaults(&cells)
 
-	for _, field := range slices.Sorted(maps.Keys(cells)) {
-		r.forms.observe(field, cells[field], from.line)
-		row.keepFormer(field, cells[field])
-
-		if key, isData := strings.CutPrefix(field, dataColumn); isData {
-			row.cells = append(row.cells, argument{key, cells[field]})
-		}
+	for _, c := range cells {
+		row.keepFormer(c.field, c.cell)
 	}
-
-	row.cells = slices.Clone(row.cells) // it stays in memory, so it drops its spare room
-	row.due = cells[dueField]
 
 	item, err := itemOf(cells)
 	row.Item = item
 	row.refuse(err)
+
+	row.due = cells.get(dueField)
+
+	arguments := slices.DeleteFunc(cells, func(c fieldCell) bool { return !isArgument(c.field) })
+	row.cells = slices.Clone(arguments) // it stays in memory, so it drops its spare room
 	return row
+}
+
+// fieldCells are the cells of a row, in the order of the fields that they set.
+type fieldCells []fieldCell
+
+type fieldCell struct {
+	field string
+	cell
+}
+
+// key returns the name of an argument.
+func (c fieldCell) key() string { return strings.TrimPrefix(c.field, dataColumn) }
+
+func (cells fieldCells) find(field string) (int, bool) {
+	n := sort.Search(len(cells), func(n int) bool { return cells[n].field >= field })
+	return n, n < len(cells) && cells[n].field == field
+}
+
+// get returns an empty cell for a field that has none.
+func (cells fieldCells) get(field string) cell {
+	if n, has := cells.find(field); has {
+		return cells[n].cell
+	}
+	return cell{}
+}
+
+func (cells *fieldCells) set(field string, c cell) {
+	n, has := cells.find(field)
+	if has {
+		(*cells)[n].cell = c
+		return
+	}
+	*cells = slices.Insert(*cells, n, fieldCell{field, c})
 }
 
 func (m mapping) checkWidth(from sheetRow, exact bool) error {
@@ -78,9 +109,11 @@ func (m mapping) takeExamples(from sheetRow) {
 	}
 }
 
-// cellsOf returns the cells that are not empty, by the field that they set.
-func (m mapping) cellsOf(from sheetRow, row *Row) map[string]cell {
-	cells := map[string]cell{}
+// cellsOf returns the cells that set a field and are not empty.
+func (m mapping) cellsOf(from sheetRow, row *Row) fieldCells {
+	const defaults = 2 // the name, and the function
+
+	cells := make(fieldCells, 0, len(from.cells)+len(m.values)+defaults)
 	var due []cell
 
 	for n, column := range m.columns {
@@ -89,25 +122,30 @@ func (m mapping) cellsOf(from sheetRow, row *Row) map[string]cell {
 		case column.Field == dueField:
 			due = append(due, c)
 		case c.text != "":
-			cells[column.Field] = c
 			row.refuse(checkFaults(c))
+		}
+	}
+
+	for _, n := range m.byField {
+		if c := from.at(n); c.text != "" {
+			cells.set(m.columns[n].Field, c)
 		}
 	}
 
 	if !isBlank(due) {
 		joined, err := joinDue(due)
-		cells[dueField] = joined
+		cells.set(dueField, joined)
 		row.refuse(cmp.Or(checkFaults(due...), err))
 	}
 
 	for _, field := range slices.Sorted(maps.Keys(m.values)) {
-		if _, has := cells[field]; has {
+		if _, has := cells.find(field); has {
 			continue
 		}
 
 		value, used := m.values[field].fill(from)
 		if value.text != "" {
-			cells[field] = value
+			cells.set(field, value)
 		}
 
 		row.refuse(checkFaults(used...))
@@ -125,17 +163,17 @@ func checkFaults(cells ...cell) error {
 	return nil
 }
 
-func (in Import) addDefaults(cells map[string]cell) {
+func (in Import) addDefaults(cells *fieldCells) {
 	set := func(field, text string) {
 		text = strings.TrimSpace(text)
-		if text != "" && cells[field].text == "" {
-			cells[field] = cell{text: text}
+		if text != "" && cells.get(field).text == "" {
+			cells.set(field, cell{text: text})
 		}
 	}
 
 	set("name", in.Name)
 
-	if cells[kindFunction].text == "" && cells[kindAutomation].text == "" {
+	if cells.get(kindFunction).text == "" && cells.get(kindAutomation).text == "" {
 		set(kindFunction, in.Function)
 		set(kindAutomation, in.Automation)
 	}

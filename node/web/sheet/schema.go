@@ -5,7 +5,6 @@ import (
 	"encoding/json/jsontext"
 	"encoding/json/v2"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 )
@@ -67,7 +66,7 @@ func (s *schema) check(value jsontext.Value) error {
 	case s.Type == "array" && kind == jsontext.KindBeginArray:
 		return s.checkElements(value)
 	case s.Type == "object" && kind == jsontext.KindBeginObject:
-		return s.checkMembers(membersOf(value))
+		return s.checkMembers(objectOf(value))
 	case kind == jsontext.KindString:
 		fits = s.Type == "string" && hasFormat(textOf(value), s.Format)
 	case kind == jsontext.KindNumber:
@@ -105,19 +104,19 @@ func (s *schema) checkElements(list jsontext.Value) error {
 	return nil
 }
 
-func (s *schema) checkMembers(members map[string]jsontext.Value) error {
+func (s *schema) checkMembers(members object) error {
 	for _, key := range s.Required {
-		if members[key] == nil {
+		if !members.has(key) {
 			return fmt.Errorf("is missing the field %.60q: add it", key)
 		}
 	}
 
-	for _, key := range slices.Sorted(maps.Keys(members)) {
-		if s.Properties != nil && s.member(key) == nil {
-			return fmt.Errorf("has the unknown field %.60q: remove it", key)
+	for _, m := range members.sorted() {
+		if s.Properties != nil && s.member(m.name) == nil {
+			return fmt.Errorf("has the unknown field %.60q: remove it", m.name)
 		}
 
-		if err := s.member(key).check(members[key]); err != nil {
+		if err := s.member(m.name).check(m.value); err != nil {
 			return err
 		}
 	}

@@ -69,8 +69,8 @@ func (r *importer) readSheet(ctx context.Context) error {
 		return err
 	}
 
+	m.byField = m.orderByField()
 	r.file.mapping = m
-	r.forms.dueHasClock = m.count(dueField) > 1 // a column of its own has it
 
 	var size sheetSize
 	from := header

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -23,29 +24,24 @@ type columnDates struct {
 	firstSwapped string
 }
 
-func (f *columnForms) observeDate(field string, c cell, line int) {
-	isText := c.order == "" && yearLast.MatchString(c.text)
-	if !isText && c.order == "" {
+// observe takes a cell with its match of yearLast, or nil.
+func (d *columnDates) observe(c cell, part []string, line int) {
+	if c.order != "" {
+		d.hasOtherCause = d.hasOtherCause || swapped(c.text) == ""
+		return
+	}
+	if part == nil {
 		return
 	}
 
-	if f.dates[field] == nil {
-		f.dates[field] = &columnDates{}
+	if d.text == "" {
+		d.text = fmt.Sprintf("%.60q in line %d", c.text, line)
 	}
 
-	dates := f.dates[field]
-	if !isText {
-		dates.hasOtherCause = dates.hasOtherCause || swapped(c.text) == ""
-		return
-	}
-
-	if dates.text == "" {
-		dates.text = fmt.Sprintf("%.60q in line %d", c.text, line)
-	}
-
-	part := yearLast.FindStringSubmatch(c.text)
-	fitsBothOrders := max(fmt.Sprintf("%02s", part[1]), fmt.Sprintf("%02s", part[2])) <= "12"
-	dates.hasOtherCause = dates.hasOtherCause || fitsBothOrders || c.text[len(part[1])] == '.'
+	first, _ := strconv.Atoi(part[1])  // digits
+	second, _ := strconv.Atoi(part[2]) // digits
+	fitsBothOrders := max(first, second) <= int(time.December)
+	d.hasOtherCause = d.hasOtherCause || fitsBothOrders || c.text[len(part[1])] == '.'
 }
 
 // swapped exchanges the day and the month of a plain date. It returns "" if the day is no month.
@@ -62,13 +58,18 @@ func swapped(text string) string {
 // timeOf returns the text in which to look for a date and its time of day.
 func (f *columnForms) timeOf(field string, c cell) (string, error) {
 	text, err := f.withoutEnd(field, c)
-	dates := f.dates[field]
-	if err != nil || c.order == "" || dates == nil || dates.text == "" {
+	if err != nil || c.order == "" {
 		return text, err
 	}
 
+	times := f.timesOf(field)
+	dates := &times.dates
+	if dates.text == "" {
+		return text, nil
+	}
+
 	other := swapped(text)
-	orderOfTexts := cmp.Or(f.order, f.orders[field].only())
+	orderOfTexts := cmp.Or(f.order, times.order.only())
 
 	switch {
 	case other == "", other == text, orderOfTexts == c.order, c.order == localOrder && dates.hasOtherCause:
@@ -92,8 +93,8 @@ func inWords(text string) string {
 }
 
 func (f *columnForms) notesOfSwaps() (notes []string) {
-	for _, field := range slices.Sorted(maps.Keys(f.dates)) {
-		if dates := f.dates[field]; dates.swapped > 0 {
+	for _, field := range slices.Sorted(maps.Keys(f.times)) {
+		if dates := f.times[field].dates; dates.swapped > 0 {
 			column := strings.TrimPrefix(strings.Replace(field, dueField, "the due time", 1), dataColumn)
 			notes = append(notes, fmt.Sprintf("the chosen order swaps day and month in %d of the stored dates for %s: %s", dates.swapped, column, dates.firstSwapped))
 		}

@@ -2,7 +2,6 @@ package sheet
 
 import (
 	"context"
-	"encoding/json/jsontext"
 	"encoding/json/v2"
 	"slices"
 
@@ -30,8 +29,8 @@ func targetOf(function, automation string) target {
 	return target{kindFunction, function}
 }
 
-func targetOfItem(fields map[string]jsontext.Value) target {
-	return targetOf(textOf(fields[kindFunction]), textOf(fields[kindAutomation]))
+func targetOfItem(fields object) target {
+	return targetOf(fields.text(kindFunction), fields.text(kindAutomation))
 }
 
 // definition is what a target says about its data.

@@ -10,50 +10,42 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-// applyTypes converts cells to the annotated types of their parameters. It asks once for each target.
-func (r *importer) applyTypes() error {
-	hasArguments := slices.ContainsFunc(r.file.Columns, func(c Column) bool { return strings.HasPrefix(c.Field, dataColumn) })
-
-	for n := range r.file.Rows {
-		row := &r.file.Rows[n]
-		if r.in.TextCells || row.Item == nil || len(row.cells) == 0 && !hasArguments {
-			continue
-		}
-
-		fields := membersOf(row.Item)
-		t := targetOfItem(fields)
-
-		runs, err := r.targets.of(t)
-		if err != nil {
-			return err
-		}
-
-		data := map[string]jsontext.Value{}
-		if fields["data"] != nil {
-			data = membersOf(fields["data"])
-		}
-
-		isConverted := r.convert(row, data, runs)
-		r.noteUnknownTypes(*row, t, runs)
-
-		if t.kind == kindAutomation && runs.found && !row.HasWrongType {
-			r.noteUntyped(*row, runs)
-		}
-
-		if isConverted {
-			fields["data"] = encode(data)
-			row.Item = encode(fields)
-		}
-
-		row.cells = nil // they take more memory than the item
+// applyTypes converts the cells of a row to the annotated types of their parameters, and reports whether it has changed
+// the data.
+func (r *importer) applyTypes(row *Row, fields *object) (isConverted bool, _ error) {
+	if r.in.TextCells || len(row.cells) == 0 && !slices.ContainsFunc(r.file.Columns, func(c Column) bool { return isArgument(c.Field) }) {
+		return false, nil
 	}
-	return nil
+
+	t := targetOfItem(*fields)
+
+	runs, err := r.targets.of(t)
+	if err != nil {
+		return false, err
+	}
+
+	data := object{}
+	if fields.has("data") {
+		data = objectOf(fields.get("data"))
+	}
+
+	isConverted = r.convert(row, &data, runs)
+	r.noteUnknownTypes(row, t, runs)
+
+	if t.kind == kindAutomation && runs.found && !row.HasWrongType {
+		r.noteUntyped(row, runs)
+	}
+
+	if isConverted {
+		fields.set("data", data.sorted().json())
+	}
+	return isConverted, nil
 }
 
-// convert changes data in place, and reports whether it has.
-func (r *importer) convert(row *Row, data map[string]jsontext.Value, runs definition) (isConverted bool) {
+// convert changes data, and reports whether it has. data is nil if the item has another value than an object.
+func (r *importer) convert(row *Row, data *object, runs definition) (isConverted bool) {
 	for _, argument := range row.cells {
-		key := argument.key
+		key := argument.key()
 		wanted := runs.typeOf(key)
 		c := argument.cell
 
@@ -62,9 +54,9 @@ func (r *importer) convert(row *Row, data map[string]jsontext.Value, runs defini
 			row.refuse(about(fmt.Sprintf("%.60q for %s", c.shown(), key), err))
 		}
 
-		if wanted.isString() && data != nil {
+		if wanted.isString() && *data != nil {
 			if shown := c.shown(); shown != c.untyped() {
-				data[key] = encode(shown)
+				data.set(key, quote(shown))
 				isConverted = true
 			}
 			continue
@@ -83,7 +75,7 @@ func (r *importer) convert(row *Row, data map[string]jsontext.Value, runs defini
 			r.note("the cells of %q get the type that a typed task takes, and other steps use them too: check that these expect that type", key)
 		}
 
-		reader := cellReader{cell: c, field: dataColumn + key, forms: r.forms}
+		reader := cellReader{cell: c, field: argument.field, forms: r.forms}
 
 		value, err := reader.valueAs(wanted.schema)
 		if err != nil {
@@ -91,14 +83,14 @@ func (r *importer) convert(row *Row, data map[string]jsontext.Value, runs defini
 			continue
 		}
 
-		data[key] = value
+		data.set(key, value)
 		isConverted = true
 	}
 
 	for _, column := range r.file.Columns { // an empty cell is None for a task that has no other default
 		key, isData := strings.CutPrefix(column.Field, dataColumn)
-		if isData && data != nil && data[key] == nil && runs.needsNull(key) {
-			data[key] = jsontext.Value("null")
+		if isData && *data != nil && runs.needsNull(key) && !data.has(key) {
+			data.set(key, jsontext.Value("null"))
 			isConverted = true
 		}
 	}
@@ -106,8 +98,8 @@ func (r *importer) convert(row *Row, data map[string]jsontext.Value, runs defini
 }
 
 // noteUnknownTypes warns of a task whose types only belfry apply can tell.
-func (r *importer) noteUnknownTypes(row Row, t target, runs definition) {
-	hasOtherType := func(a argument) bool { return runs.types[a.key].schema != nil && runs.types[a.key].Type == "" }
+func (r *importer) noteUnknownTypes(row *Row, t target, runs definition) {
+	hasOtherType := func(c fieldCell) bool { return runs.types[c.key()].schema != nil && runs.types[c.key()].Type == "" }
 
 	switch {
 	case t.kind == kindFunction && t.name != "" && !runs.found && !r.in.Check && len(row.cells) > 0:
@@ -131,11 +123,11 @@ func (r *importer) noteUndeclared(key string, runs definition) {
 }
 
 // noteUntyped warns of the cells for an automation that look like a bool, a number or JSON, and have no type.
-func (r *importer) noteUntyped(row Row, runs definition) {
+func (r *importer) noteUntyped(row *Row, runs definition) {
 	for _, argument := range row.cells {
-		if runs.typeOf(argument.key).schema == nil && looksTyped(argument.text) {
+		if runs.typeOf(argument.key()).schema == nil && looksTyped(argument.text) {
 			r.note(`the cells of %q stay strings, so Python counts "false" and "0" as true: to convert them, `+
-				"let the steps only pass the field whole to annotated parameters, or give it as JSON in a column data", argument.key)
+				"let the steps only pass the field whole to annotated parameters, or give it as JSON in a column data", argument.key())
 		}
 	}
 }

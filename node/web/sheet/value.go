@@ -25,7 +25,7 @@ type cellReader struct {
 func (r cellReader) valueAs(s *schema) (jsontext.Value, error) {
 	switch {
 	case s.takesText():
-		return encode(r.text), nil
+		return quote(r.text), nil
 	case s.AnyOf != nil:
 		return r.firstFitting(s.AnyOf)
 	case s.Enum != nil:
@@ -35,7 +35,7 @@ func (r cellReader) valueAs(s *schema) (jsontext.Value, error) {
 	switch s.Type {
 	case "string":
 		text, err := r.formatted(s.Format)
-		return encode(text), err
+		return quote(text), err
 	case "boolean":
 		if !trueWords.MatchString(r.text) && !falseWords.MatchString(r.text) {
 			return nil, errors.New("is not a bool: write true or false")
@@ -78,7 +78,7 @@ func (r cellReader) choice(values []jsontext.Value) (jsontext.Value, error) {
 	for _, value := range values {
 		text := cmp.Or(textOf(value), string(value))
 		if text == r.text {
-			return value, nil
+			return encode(value), nil
 		}
 
 		texts = append(texts, text)
@@ -90,7 +90,7 @@ func (r cellReader) choice(values []jsontext.Value) (jsontext.Value, error) {
 	if len(similar) != 1 {
 		return nil, fmt.Errorf("is not one of its values: write one of %.300s", strings.Join(texts, ", "))
 	}
-	return similar[0], nil
+	return encode(similar[0]), nil
 }
 
 func (r cellReader) numberAs(isWhole bool, write func(number) (string, error)) (jsontext.Value, error) {
@@ -108,5 +108,5 @@ func (r cellReader) jsonAs(s *schema, what, example string) (jsontext.Value, err
 	if !value.IsValid() || value.Kind() != jsontext.Value(example).Kind() {
 		return nil, fmt.Errorf("is not %s: write it like %s", what, example)
 	}
-	return value, s.check(value)
+	return encode(value), s.check(value)
 }
