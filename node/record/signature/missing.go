@@ -19,13 +19,18 @@ func Missing(owner string, parameters []api.Parameter, data jsontext.Value) stri
 
 	var fields map[string]jsontext.Value
 	_ = json.Unmarshal(data, &fields) // absent data has no fields
-	if fields[Envelope] != nil {
+	return MissingAmong(owner, parameters, func(name string) bool { return fields[name] != nil })
+}
+
+// MissingAmong is Missing for data that is parsed already.
+func MissingAmong(owner string, parameters []api.Parameter, has func(name string) bool) string {
+	if has(Envelope) {
 		return ""
 	}
 
 	var missing []string
 	for _, p := range parameters {
-		if _, has := fields[p.Name]; p.Required && !has {
+		if p.Required && !has(p.Name) {
 			missing = append(missing, strconv.Quote(p.Name))
 		}
 	}

@@ -85,15 +85,22 @@ func argumentsOf(data jsontext.Value) map[string]string {
 
 	arguments := make(map[string]string, len(members))
 	for key, value := range members {
-		_ = value.Format(jsontext.ReorderRawObjects(true)) // it was just read
-		arguments[dataField+key] = string(value)
-
-		// A spreadsheet may write 1.1 as 1.10 or 1.1E+00. Whole numbers keep all their digits.
-		if number, err := strconv.ParseFloat(string(value), 64); err == nil && bytes.ContainsAny(value, ".eE") {
-			arguments[dataField+key] = strconv.FormatFloat(number, 'f', -1, 64)
-		}
+		arguments[dataField+key] = inOneForm(value)
 	}
 	return arguments
+}
+
+func inOneForm(value jsontext.Value) string {
+	switch kind := value.Kind(); {
+	case kind == jsontext.KindNumber && bytes.ContainsAny(value, ".eE"):
+		// A spreadsheet may write 1.1 as 1.10 or 1.1E+00. Whole numbers keep all their digits.
+		if number, err := strconv.ParseFloat(string(value), 64); err == nil {
+			return strconv.FormatFloat(number, 'f', -1, 64)
+		}
+	case kind == jsontext.KindBeginObject, kind == jsontext.KindBeginArray, bytes.ContainsRune(value, '\\'):
+		_ = value.Format(jsontext.ReorderRawObjects(true)) // it was just read
+	}
+	return string(value)
 }
 
 // differences compares all arguments, and those other fields that the row or its sheet sets. People may have set the rest
@@ -138,6 +145,10 @@ func differences(item *api.Item, row content, sheetSets func(field string) bool)
 }
 
 func differentArguments(item *api.Item, row content) (changes []Change) {
+	if bytes.Equal(item.Data, row.Data) { // as in most rows of a sheet that is imported again
+		return nil
+	}
+
 	from := argumentsOf(item.Data)
 	to := argumentsOf(row.Data)
 

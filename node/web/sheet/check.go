@@ -2,7 +2,6 @@ package sheet
 
 import (
 	"cmp"
-	"encoding/json/jsontext"
 	"fmt"
 	"slices"
 	"sync"
@@ -90,7 +89,7 @@ func (c *checker) check(row uncheckedRow) {
 	c.accepted++
 	c.keys.add(row.fields.text("key"), row.Line)
 
-	if fault := row.runs.faultOf("the "+t.kind+" "+t.name, row.fields.get("data")); fault != "" {
+	if fault := row.runs.faultOf("the "+t.kind+" "+t.name, objectOf(row.fields.get("data"))); fault != "" {
 		c.firstFault = cmp.Or(c.firstFault, c.in.place(row.Line)+": "+fault)
 		c.failing++
 	}
@@ -157,12 +156,12 @@ func (r Row) ShownDue(offset string) string {
 }
 
 // faultOf says why a run would fail for its data; else "".
-func (d definition) faultOf(owner string, data jsontext.Value) string {
-	if missing := signature.Missing(owner, d.fields, data); missing != "" || d.data == nil {
+func (d definition) faultOf(owner string, data object) string {
+	if missing := signature.MissingAmong(owner, d.fields, data.has); missing != "" || d.data == nil {
 		return missing
 	}
 
-	for _, m := range objectOf(data).sorted() {
+	for _, m := range data.sorted() {
 		wanted := d.data.member(m.name)
 		if wanted == nil {
 			return fmt.Sprintf("%s has no parameter %.60q", owner, m.name)

@@ -49,6 +49,7 @@ func newCSV(text []byte, skip int) *csvSheet {
 	reader := csv.NewReader(bytes.NewReader(text))
 	reader.Comma = separator(text)
 	reader.FieldsPerRecord = -1
+	reader.ReuseRecord = true
 
 	// Copied cells have their quotes as they are, as in 27" screen. In a quoted cell, LazyQuotes could swallow the next rows.
 	hasQuotedCell := bytes.HasPrefix(text, []byte(`"`)) || bytes.Contains(text, []byte("\t\"")) || bytes.Contains(text, []byte("\n\""))

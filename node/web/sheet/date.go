@@ -2,7 +2,6 @@ package sheet
 
 import (
 	"errors"
-	"fmt"
 	"regexp"
 	"strconv"
 	"strings"
@@ -37,11 +36,6 @@ var errNoDate = errors.New("is not a date: write it like 2099-01-05")
 func readDate(text string, order func() string) (cellDate, error) {
 	var d cellDate
 
-	if part := namedMonth.FindStringSubmatch(text); part != nil {
-		d.shortYear = true
-		text = part[1] + "20" + part[2] + part[3]
-	}
-
 	part := yearLast.FindStringSubmatch(text)
 	if part != nil {
 		chosen := order()
@@ -57,7 +51,10 @@ func readDate(text string, order func() string) (cellDate, error) {
 
 		day := part[1+strings.Index(chosen, "d")]
 		month := part[1+strings.Index(chosen, "m")]
-		text = strings.TrimSpace(fmt.Sprintf("%s-%02s-%02s %s", year, month, day, part[4]))
+		text = strings.TrimSpace(year + "-" + twoDigits(month) + "-" + twoDigits(day) + " " + part[4])
+	} else if named := namedMonth.FindStringSubmatch(text); named != nil {
+		d.shortYear = true
+		text = named[1] + "20" + named[2] + named[3]
 	}
 
 	text = datetext.Plain(text)
@@ -73,6 +70,8 @@ func readDate(text string, order func() string) (cellDate, error) {
 	}
 	return d, nil
 }
+
+func twoDigits(digits string) string { return "00"[len(digits):] + digits }
 
 func checkDateOrder(order string) error {
 	if order != "" && order != dayFirst && order != monthFirst {
@@ -108,9 +107,13 @@ func orderShownBy(part []string) string {
 
 // plainClock writes a time of day like 21:30. It leaves any other text as it is.
 func plainClock(text string) string {
+	if hours, minutes, _ := strings.Cut(text, ":"); minutes != "" && strings.Trim(hours+minutes, "0123456789") == "" { // most are plain
+		return text
+	}
+
 	text = strings.Join(strings.Fields(text), " ")
 	if part := localClock.FindStringSubmatch(text); part != nil && !strings.HasPrefix(text, "0.") { // 0.25 is a part of a day
-		return fmt.Sprintf("%s:%02s", part[1], part[2])
+		return part[1] + ":" + twoDigits(part[2])
 	}
 
 	text = compactClock.ReplaceAllString(text, "$1:$2")

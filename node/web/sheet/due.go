@@ -47,15 +47,16 @@ func joinTexts(date, clock cell) (string, error) {
 		return "", api.Errorf(api.InvalidTime, dueField, format, args...)
 	}
 
-	day := strings.TrimSpace(midnightAtEnd.ReplaceAllString(date.text, "")) // as databases write a date
-	_, isClock := isoClock(plainClock(clock.text))
+	day := strings.TrimSpace(withoutMidnight(date.text)) // as databases write a date
+	plain := plainClock(clock.text)
+	_, isClock := isoClock(plain)
 
 	switch {
 	case !hasDate(date.text):
 		return refuse("neither %.60q nor %.60q is a date: write it like 2099-01-05", date.text, clock.text)
 	case clock.text == "":
 		return day, nil
-	case hasDate(clock.text):
+	case !isClock && hasDate(clock.text):
 		return refuse("both %.60q and %.60q have a date: choose one column with the date, and one with the time of day", date.text, clock.text)
 	case strings.Contains(day, ":"):
 		return refuse("%.60q has a time of day, and so has %.60q: leave one column out", date.text, clock.text)
@@ -64,10 +65,17 @@ func joinTexts(date, clock cell) (string, error) {
 	case !isClock || clock.isNumber:
 		return refuse("%.60q is not a time of day: write it like 09:30", clock.text)
 	}
-	return day + " " + plainClock(clock.text), nil
+	return day + " " + plain, nil
 }
 
 var midnightAtEnd = regexp.MustCompile(`(?i)[T\p{Zs}](0?0:00(:00(\.0+)?)?|12:00(:00)?\p{Zs}?AM)$`)
+
+func withoutMidnight(text string) string {
+	if !strings.Contains(text, ":00") { // this spares most cells the search
+		return text
+	}
+	return midnightAtEnd.ReplaceAllString(text, "")
+}
 
 // setDue replaces a local time by that in UTC, so that an item has the same id in any zone. It returns that zone, or "",
 // and whether it has changed a field. Belfry says what is wrong with a row that stays as it is.
@@ -155,10 +163,10 @@ func (in Import) place(line int) string {
 func (r *importer) complete(fields *object) (bool, error) {
 	written := fields.text(dueField)
 	if r.isWorkbook && !r.dueHasClock() { // programs give dates the format of a time
-		written = midnightAtEnd.ReplaceAllString(written, "")
+		written = withoutMidnight(written)
 	}
 
-	if written == "" || isTime(written) {
+	if written == "" || !yearLast.MatchString(written) && isTime(written) {
 		return false, nil
 	}
 

@@ -88,7 +88,7 @@ func (t *timeForm) observe(c cell, line int) {
 	t.observeRange(c)
 	t.dates.observe(c, numbers, line)
 	t.order.record(orderShownBy(numbers), c, line)
-	t.hasClock = t.hasClock || strings.Contains(c.text, ":") && strings.Contains(midnightAtEnd.ReplaceAllString(c.text, ""), ":")
+	t.hasClock = t.hasClock || strings.Contains(withoutMidnight(c.text), ":")
 }
 
 func (f *columnForms) marksOf(field string) *evidence {

@@ -145,6 +145,8 @@ type importer struct {
 	ids     ids
 	file    File
 
+	spareCells fieldCells // each row uses their memory again
+
 	isWorkbook    bool
 	usesTimeOfDay bool // a due date has no time of day
 	notesOfTimes  []string

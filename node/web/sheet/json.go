@@ -22,7 +22,7 @@ func (r *Row) Set(name string, value any) {
 	} else {
 		fields.set(name, encode(value))
 	}
-	r.Item = encode(fields.sorted().json())
+	r.Item = fields.sorted().json()
 }
 
 // object is a JSON object that is split into its members, so that the steps of an import need not parse it again. It

@@ -21,8 +21,9 @@ func (r *importer) rowOf(m mapping, from sheetRow) Row {
 
 	m.takeExamples(from)
 
-	cells := m.cellsOf(from, &row)
+	cells := m.appendCells(r.spareCells[:0], from, &row)
 	r.in.addDefaults(&cells)
+	r.spareCells = cells
 
 	for _, c := range cells {
 		row.keepFormer(c.field, c.cell)
@@ -35,7 +36,7 @@ func (r *importer) rowOf(m mapping, from sheetRow) Row {
 	row.due = cells.get(dueField)
 
 	arguments := slices.DeleteFunc(cells, func(c fieldCell) bool { return !isArgument(c.field) })
-	row.cells = slices.Clone(arguments) // it stays in memory, so it drops its spare room
+	row.cells = slices.Clone(arguments)
 	return row
 }
 
@@ -109,11 +110,8 @@ func (m mapping) takeExamples(from sheetRow) {
 	}
 }
 
-// cellsOf returns the cells that set a field and are not empty.
-func (m mapping) cellsOf(from sheetRow, row *Row) fieldCells {
-	const defaults = 2 // the name, and the function
-
-	cells := make(fieldCells, 0, len(from.cells)+len(m.values)+defaults)
+// appendCells adds the cells that set a field and are not empty.
+func (m mapping) appendCells(cells fieldCells, from sheetRow, row *Row) fieldCells {
 	var due []cell
 
 	for n, column := range m.columns {

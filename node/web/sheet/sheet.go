@@ -96,6 +96,9 @@ func (r *importer) readSheet(ctx context.Context) error {
 		if row.Refusal != nil && r.in.Exact && row.Item == nil {
 			return errFile("line %d: %s", row.Line, row.Refusal.Message)
 		}
+		if len(r.file.Rows) == cap(r.file.Rows) { // append grows a long slice by only a quarter, so it would copy each row five times
+			r.file.Rows = slices.Grow(r.file.Rows, len(r.file.Rows))
+		}
 		r.file.Rows = append(r.file.Rows, row)
 		l.identify(r.file.Rows, from)
 
