@@ -113,6 +113,11 @@ func fillSheets(b *testing.B, s *sizedNode) {
 		lines = append(lines, []string{invoice, customer, email, fmt.Sprintf("%.2f", amount), due.Format("02.01.2006 15:04")})
 	}
 
+	const dateAndTime = 22 // Excelize would show the first of a month without its time
+	style, err := book.NewStyle(&excelize.Style{NumFmt: dateAndTime})
+	must(b, err)
+	must(b, book.SetCellStyle("Sheet1", "E2", fmt.Sprint("E", s.size+1), style))
+
 	var text strings.Builder
 	must(b, csv.NewWriter(&text).WriteAll(lines))
 	s.write(b, csvFile, text.String())
