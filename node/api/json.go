@@ -1,6 +1,7 @@
 package api
 
 import (
+	"bytes"
 	"encoding/json/jsontext"
 	"encoding/json/v2"
 )
@@ -29,7 +30,8 @@ func (r *ItemResult) UnmarshalJSONFrom(d *jsontext.Decoder) error {
 		return err
 	}
 	var body ErrorBody
-	if err := json.Unmarshal(raw, &body); err == nil && body.Error != nil && body.Error.Code != "" {
+	mayBeError := bytes.Contains(raw, []byte(`"error"`)) // this spares most items a second parse
+	if mayBeError && json.Unmarshal(raw, &body) == nil && body.Error != nil && body.Error.Code != "" {
 		r.Error = body.Error
 		return nil
 	}
