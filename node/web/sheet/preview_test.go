@@ -197,6 +197,26 @@ func TestTypesZonesAndMappingKeepTheID(t *testing.T) {
 	}
 }
 
+// Rows are checked in parts, and the last cell decides how the first is read.
+func TestAllRowsOfALongSheetCount(t *testing.T) {
+	const rows = 2*checkedTogether + 1
+
+	file := "Due;Key;Email;x\n" + strings.Repeat("5.1.2099 9:00;k;a;1.200\n5.1.2001 9:00;k;a;1\n", rows/2) + "25.1.2099 9:00;k;a;12,5\n"
+	p, err := tryPreview(Import{Columns: map[int]string{1: "key"}}, file)
+	must(t, err)
+
+	if len(p.Accepted) != rows/2+1 || len(p.Refused) != rows/2 {
+		t.Fatalf("got %d accepted rows and %d refused ones, want each second one refused", len(p.Accepted), len(p.Refused))
+	}
+
+	got := fmt.Sprint(string(p.Accepted[0].Item), p.Notes)
+	for _, want := range []string{`"x":1200.0`, "2099-01-05T09:00", fmt.Sprintf("lines 2 and 4 have the key \"k\": %d of the rows", rows/2)} {
+		if !strings.Contains(got, want) {
+			t.Errorf("got %s, want %s in it", got, want)
+		}
+	}
+}
+
 func BenchmarkPreviewOf20000Rows(b *testing.B) {
 	file := "due;email;refund;x\n" + strings.Repeat("2099-01-05 09:00;ann@example.com;FALSE;12,50\n", 20_000)
 	for b.Loop() {

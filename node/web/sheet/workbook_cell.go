@@ -64,7 +64,8 @@ func (c cell) formerly(text string) cell {
 func (w *workbook) textCell(value string, format *numberFormat) cell {
 	c := cell{text: strings.TrimSpace(w.printer.unescape(value))}
 	if text := c.text; format.decoratesText && text != "" {
-		c.show = func() string { return w.printer.text(text, format.code) }
+		printer := w.printer // see numberCell
+		c.show = func() string { return printer.text(text, format.code) }
 	}
 	return c
 }
@@ -81,7 +82,8 @@ func (w *workbook) numberCell(value string, format *numberFormat) cell {
 		c = c.formerly(plainCell(w.printer.plain(value, "")).text)
 	}
 	if format.code != "" || format.builtIn != 0 || c.isNumber && w.printer.usesComma {
-		c.show = func() string { return w.printer.shown(value, format) }
+		printer := w.printer // a row keeps its due cell, which must not keep the whole workbook in memory
+		c.show = func() string { return printer.shown(value, format) }
 	}
 	if format.addsZeros {
 		c.code = c.shown()
