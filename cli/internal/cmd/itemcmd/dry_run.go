@@ -45,7 +45,10 @@ func printPreview(s *cmdkit.Session, f file, plan *reconcile.Plan) error {
 
 	var err error
 	if s.JSON {
-		err = s.Term.PrintAsJSON(map[string]any{"rows": rows, "missing": plan.Missing})
+		err = s.Term.PrintAsJSON(struct {
+			Rows    []previewRow `json:"rows"`
+			Missing []*api.Item  `json:"missing"`
+		}{rows, plan.Missing})
 	} else {
 		rows = append(rows, missing...)
 		err = s.Term.Print(render.Table(previewColumns(f.unit, rows), rows, true))
