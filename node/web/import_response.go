@@ -1,7 +1,6 @@
 package web
 
 import (
-	"encoding/json/jsontext"
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -26,20 +25,23 @@ type importPreview struct {
 	Notes          []string            `json:"notes"`
 }
 
+// importedRow has its item as a string of JSON. A browser keeps the digits of a number such as 20.0 only with a parser that
+// takes seven times as long, so it parses just the items that it shows.
 type importedRow struct {
 	Line    int                `json:"line"`
 	State   reconcile.State    `json:"state"`
 	Stores  bool               `json:"stores,omitzero"`
-	Item    jsontext.Value     `json:"item,omitzero"`
+	Due     string             `json:"due,omitzero"`
+	Item    string             `json:"item,omitzero"`
 	Changes []reconcile.Change `json:"changes,omitempty"`
 	Refusal *api.Error         `json:"refusal,omitzero"` // its field may be that of a choice
 }
 
 type missingItem struct {
-	ID          string         `json:"id"`
-	Name        string         `json:"name"`
-	RunDateTime eventlog.Time  `json:"run_date_time"`
-	Data        jsontext.Value `json:"data"`
+	ID          string        `json:"id"`
+	Name        string        `json:"name"`
+	RunDateTime eventlog.Time `json:"run_date_time"`
+	Data        string        `json:"data,omitzero"` // JSON, as in importedRow
 }
 
 func previewOf(p plannedImport, err error) importPreview {
@@ -54,18 +56,20 @@ func previewOf(p plannedImport, err error) importPreview {
 	preview.Question = p.plan.Question
 	preview.Notes = slices.Concat(p.plan.Notes, p.file.Notes)
 
+	preview.Rows = make([]importedRow, 0, len(p.plan.Rows))
 	for _, row := range p.plan.Rows {
 		shown := importedRow{Line: row.Line, State: row.State, Refusal: row.Refusal}
 		if row.Refusal == nil {
 			shown.Stores = row.Stores
-			shown.Item = row.Item
+			shown.Due = row.Due()
+			shown.Item = string(row.Item)
 			shown.Changes = row.Changes
 		}
 		preview.Rows = append(preview.Rows, shown)
 	}
 
 	for _, item := range p.plan.Missing {
-		preview.Missing = append(preview.Missing, missingItem{ID: item.ID, Name: item.Name, RunDateTime: item.RunDateTime, Data: item.Data})
+		preview.Missing = append(preview.Missing, missingItem{ID: item.ID, Name: item.Name, RunDateTime: item.RunDateTime, Data: string(item.Data)})
 	}
 	return preview
 }

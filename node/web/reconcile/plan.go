@@ -68,6 +68,9 @@ type Row struct {
 	isSame bool
 }
 
+// Due returns the due time in the row's item, or "" if it has a delay.
+func (r *Row) Due() string { return r.content.RunDateTime }
+
 // Question says that an import may double rows, unless the user says what its new rows are.
 type Question struct {
 	New     int `json:"new"`

@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"time"
@@ -8,13 +9,17 @@ import (
 
 // finishRows gives the items their form in the API, and checks them if the user asks for that. It needs all rows, since
 // any cell of a column may show how its dates and numbers are read.
-func (r *importer) finishRows(now time.Time) error {
+func (r *importer) finishRows(ctx context.Context, now time.Time) error {
 	notesOfSheet := len(r.file.Notes)
 
 	checks := r.startChecks(now)
 	defer checks.wait()
 
 	for n := range r.file.Rows {
+		if ctx.Err() != nil { // the next preview waits for this one
+			return ctx.Err()
+		}
+
 		row := &r.file.Rows[n]
 
 		fields, err := r.finish(row)

@@ -171,7 +171,7 @@ func (in Import) read(ctx context.Context, now time.Time, most limits, lookUp lo
 		}
 	}
 
-	if err := r.finishRows(now); err != nil {
+	if err := r.finishRows(ctx, now); err != nil {
 		return nil, err
 	}
 

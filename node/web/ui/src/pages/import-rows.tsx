@@ -22,7 +22,7 @@ export function ImportRows({ preview, answers, answer, isStale, store }: Props &
 
   const edited = of("ran").filter(row => row.changes)
   const storingRows = useMemo(() => preview.rows.filter(row => row.stores), [preview])
-  const dueNow = storingRows.filter(row => row.state !== "unchanged" && Date.parse(row.item?.run_date_time ?? "") <= now.peek()).length
+  const dueNow = storingRows.filter(row => row.state !== "unchanged" && Date.parse(row.due ?? "") <= now.peek()).length
   const action = actionOf(storingRows, preview.cancels_missing ? preview.missing.length : 0)
   const isUnanswered = !!preview.question && !answers.new_rows
 

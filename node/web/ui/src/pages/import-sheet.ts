@@ -1,11 +1,12 @@
 // Has the node read a sheet, with the same code as the command line. node/web/import_response.go defines the types.
-import { useEffect, useState } from "preact/hooks"
-import { ApiError, type Data, failure, parseJSON } from "../api"
+import { useEffect, useRef, useState } from "preact/hooks"
+import { ApiError, type Data, failure } from "../api"
 import { post } from "../post"
 
 export interface Column { head: string; example: string; field: string; in_value?: boolean }
 export interface Change { field: string; from: string; to: string; hidden?: boolean }
-export interface Missing { id: string; name: string; run_date_time: string; data?: Data }
+export interface Missing { id: string; name: string; run_date_time: string; /** JSON */ data?: string }
+export interface Item { name: string; key?: string; run_date_time?: string; after?: string; data?: Data }
 export interface Question { new: number; known: number; similar: number; line?: number; changes?: Change[] }
 export type State = "new" | "changed" | "unchanged" | "ran" | "canceled" | "superseded" | "refused"
 
@@ -13,7 +14,9 @@ export interface Row {
   line: number
   state: State
   stores?: boolean
-  item?: { name: string; key?: string; run_date_time?: string; after?: string; data?: Data }
+  due?: string
+  /** The JSON of an Item. Parsing all of them would take a second. */
+  item?: string
   changes?: Change[]
   refusal?: { message: string; field?: string }
 }
@@ -40,7 +43,7 @@ export interface Sheet {
 const mebibytesMax = 8 // as on the node
 const typingPause = 250 // ms
 
-function toUTF8(stored: ArrayBuffer, encoding: string): Uint8Array {
+function toUTF8(stored: ArrayBuffer, encoding: string): Uint8Array<ArrayBuffer> {
   try {
     return new TextEncoder().encode(new TextDecoder(encoding, { fatal: true }).decode(stored))
   } catch {
@@ -52,12 +55,12 @@ export async function inBase64({ content, encoding }: Sheet): Promise<string> {
   if (content.size > mebibytesMax << 20) throw new ApiError("too_large", `The file has more than ${mebibytesMax} MiB: split it, or use belfry item create-many.`)
 
   const stored = await content.arrayBuffer().catch(() => { throw new ApiError("invalid", "The file has changed or cannot be read: choose it again.") })
-  const bytes = encoding ? toUTF8(stored, encoding) : new Uint8Array(stored)
+  const bytes = encoding ? toUTF8(stored, encoding) : stored
 
-  const step = 8192 // arguments of one call
-  let binary = ""
-  for (let at = 0; at < bytes.length; at += step) binary += String.fromCharCode(...bytes.subarray(at, at + step))
-  return btoa(binary)
+  const reader = new FileReader()
+  reader.readAsDataURL(new Blob([bytes]))
+  await new Promise(resolve => reader.addEventListener("loadend", resolve))
+  return (reader.result as string).split(",")[1] ?? ""
 }
 
 /**
@@ -69,7 +72,11 @@ export function usePreview(sheet: Sheet | undefined, requestOf: (last?: Preview)
   const request = requestOf(state.preview)
   const key = JSON.stringify(request)
 
+  const lastSheet = useRef<Sheet | undefined>(undefined)
+
   useEffect(() => {
+    const isNewFile = sheet !== lastSheet.current && sheet?.content instanceof File
+    lastSheet.current = sheet
     if (!sheet) return setState({})
 
     const abort = new AbortController()
@@ -77,7 +84,7 @@ export function usePreview(sheet: Sheet | undefined, requestOf: (last?: Preview)
     const read = async () => {
       try {
         const response = await post("import-preview", { ...request, file: await inBase64(sheet) }, "Belfry does not respond: is the node running?", signal)
-        const preview = parseJSON(await response.text()) as Preview
+        const preview = JSON.parse(await response.text()) as Preview
         const error = preview.error && new ApiError(preview.error.code, preview.error.message, preview.error.field)
         if (!signal.aborted) setState({ sheet, key, preview, error })
       } catch (error) {
@@ -85,7 +92,7 @@ export function usePreview(sheet: Sheet | undefined, requestOf: (last?: Preview)
       }
     }
 
-    const timer = setTimeout(read, typingPause)
+    const timer = setTimeout(read, isNewFile ? 0 : typingPause)
     return () => {
       clearTimeout(timer)
       abort.abort()

@@ -1,13 +1,13 @@
 // The tables of an import's preview.
 import type { ComponentChildren } from "preact"
-import type { Data } from "../api"
+import { type Data, parseJSON } from "../api"
 import { now } from "../live"
 import { count } from "../parts"
 import { useShowMore } from "../show-more"
 import { momentIn } from "../time"
 import { cityOf, shownZone } from "../zones"
 import { labelOf } from "./import-fields"
-import type { Change, Missing, Row } from "./import-sheet"
+import type { Change, Item, Missing, Row } from "./import-sheet"
 
 const rowsShown = 10
 
@@ -49,8 +49,10 @@ export function RowTable({ title, rows, children }: { title: string; rows: Row[]
   const { shown, more } = useShowMore(rows, rowsShown)
   if (!rows.length) return null
 
-  const lines = shown.map(({ line, item = { name: "" }, changes }) =>
-    ({ ...item, first: line, changes, due: item.run_date_time ? dueOf(item.run_date_time) : item.after ? "after " + item.after : "" }))
+  const lines = shown.map(row => {
+    const item = row.item ? parseJSON(row.item) as Item : { name: "" }
+    return { ...item, first: row.line, changes: row.changes, due: row.due ? dueOf(row.due) : item.after ? "after " + item.after : "" }
+  })
 
   return <><h3>{title}</h3><Table title={title} first="Line" lines={lines} />{more}{children}</>
 }
@@ -58,7 +60,10 @@ export function RowTable({ title, rows, children }: { title: string; rows: Row[]
 export function MissingItems({ items }: { items: Missing[] }) {
   const { shown, more } = useShowMore(items, rowsShown)
   const title = count(items.length, "queued item") + " no longer in the sheet"
-  const lines = shown.map(item => ({ ...item, first: <a class="text" href={"/items/" + item.id} target="_blank">Open</a>, due: dueOf(item.run_date_time) }))
+  const lines = shown.map(item => ({
+    ...item, data: parseJSON(item.data ?? "{}") as Data, due: dueOf(item.run_date_time),
+    first: <a class="text" href={"/items/" + item.id} target="_blank">Open</a>,
+  }))
 
   return <><h3>{title}</h3><Table title={title} first="Item" lines={lines} />{more}</>
 }
