@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -25,10 +24,6 @@ type Selected struct {
 	ID           string
 	Created, Due eventlog.Time // Due is its run_date_time
 	Revision     uint64
-
-	// A bulk rerun sorts by these. They are of the first run of the work.
-	since eventlog.Time // see Job.RunSince
-	seq   uint64        // of its last event
 }
 
 // Add counts a job, and lists it unless the list is full.
@@ -119,12 +114,6 @@ func (rd *Reader) CountPinned(ctx context.Context, by Caller, target string, ver
 	return rd.count(ctx, by, selection{runs: true, target: target, waits: true}.that(func(e *projection.Entry) bool {
 		return e.Pinned != version && e.Pinned != eventlog.DraftVersion
 	}))
-}
-
-// CountBatch counts the runs that a run.retry_many has made while its id counts as a repetition.
-func (rd *Reader) CountBatch(ctx context.Context, by Caller, batch uint64) (int, error) {
-	oldest := eventlog.TimeOf(time.Now().Add(-projection.RequestMemory))
-	return rd.count(ctx, by, selection{runs: true}.ofBatch(batch).startedIn(period{from: oldest}))
 }
 
 func (rd *Reader) count(ctx context.Context, by Caller, s selection) (n int, err error) {

@@ -3,8 +3,6 @@ package query
 import (
 	"bytes"
 	"encoding/json/v2"
-	"maps"
-	"slices"
 	"strings"
 	"time"
 
@@ -135,10 +133,10 @@ func (v *snapshot) mustFail(chord *projection.Job, key string) bool {
 }
 
 // membersByChord sorts failed runs by the key of the run that stands for their chord. It reads each of them.
-func (v *snapshot) membersByChord(failed map[string]bool) map[string][]*projection.Entry {
+func (v *snapshot) membersByChord(failed ordered) map[string][]*projection.Entry {
 	members := map[string][]*projection.Entry{}
-	for _, id := range slices.Sorted(maps.Keys(failed)) {
-		job := v.Job(id)
+	for _, e := range failed {
+		job := v.Job(e.ID)
 		if group := chordFieldsOf(job).Headers.Group; group != "" {
 			members[group+chordKeySuffix] = append(members[group+chordKeySuffix], job.Entry())
 		}

@@ -58,7 +58,7 @@ func (rd *Reader) Failures(ctx context.Context, by Caller, in api.Failures) (any
 	found := map[failureKey]*failure{}
 	var shown []*failure
 	if err := rd.query(ctx, by, func(v *snapshot) {
-		v.unresolved(filter, func(e *projection.Entry) {
+		for _, e := range v.unresolved(filter) {
 			key := failureKey{e.Target, e.FailureGroup}
 			if found[key] == nil {
 				found[key] = &failure{triggers: map[string]bool{}}
@@ -67,7 +67,7 @@ func (rd *Reader) Failures(ctx context.Context, by Caller, in api.Failures) (any
 			if e.Repeated && v.works().of(e).Open().ID != "" {
 				found[key].rerunning++
 			}
-		})
+		}
 		shown = slices.SortedFunc(maps.Values(found), func(a, b *failure) int { return cmp.Compare(b.last.Seq, a.last.Seq) })
 		shown = shown[:min(len(shown), limit)]
 		for _, of := range shown {

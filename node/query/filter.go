@@ -124,6 +124,8 @@ type runFilter struct {
 	// unless that is 0, and does not look for repetitions of the runs that the change itself has repeated.
 	upTo          uint64
 	repeatedLater map[string]bool
+	// superseded has the failures that a later run resolves, for each trigger that was asked about.
+	superseded map[string]map[string]bool
 }
 
 // in returns the selection in a snapshot.
@@ -134,9 +136,7 @@ func (f *runFilter) in(v *snapshot) selection {
 	if !f.unresolved {
 		return f.all
 	}
-	found := map[string]bool{}
-	v.unresolved(f, func(e *projection.Entry) { found[e.ID] = true })
-	return f.all.only(projection.Failed).that(func(e *projection.Entry) bool { return found[e.ID] })
+	return f.all.only(projection.Failed).that(func(e *projection.Entry) bool { return v.needsAttention(f, e) })
 }
 
 // selectRuns checks the filter of a list of runs. since and until bound the time of the run's creation; until is exclusive.

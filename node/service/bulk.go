@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -24,79 +25,110 @@ func lastStart(ctx context.Context) time.Time {
 	return until.Add(-bulkRest)
 }
 
-// bulk is a change of all items or runs that match a filter.
+// bulk is one request of a change of all items or runs that match a filter.
 type bulk struct {
+	*bulkMemory
 	changer *changer
 	r       *request
-	of      bulkChange
 	dryRun  bool
-	until   uint64 // the last commit that it covers; 0 for now
 }
 
-// bulkChange is what a bulk change does.
+// inBulk lets change work on what existed when the first request with this id arrived, or at the commit until if that is
+// earlier and not 0. change reports whether it has left work for a duplicate.
+func (ch *changer) inBulk(ctx context.Context, r *request, dryRun bool, until uint64, change func(*bulk) (bool, error)) error {
+	if !dryRun {
+		if err := ch.scheduler.CheckLeader(); err != nil {
+			return err
+		}
+		r.setForwardID() // its events are found by the id
+	}
+
+	election, _ := ch.scheduler.Election()
+	memory, err := ch.bulks.take(ctx, r, election)
+	if err != nil {
+		return err
+	}
+
+	isUnfinished := false
+	defer func() { ch.bulks.release(memory, isUnfinished) }()
+
+	if memory.until == 0 {
+		last, err := ch.lastCovered(ctx, r)
+		if err != nil {
+			return err
+		}
+		memory.until = min(cmp.Or(until, last), last)
+	}
+
+	hasMore, err := change(&bulk{bulkMemory: memory, changer: ch, r: r, dryRun: dryRun})
+	isUnfinished = hasMore && !dryRun
+	if err != nil {
+		isUnfinished = api.OutcomeOf(err) != api.Rejected
+	}
+	return r.callerError(err)
+}
+
+// bulkChange is a change with one event for each record, which each request selects again.
 type bulkChange interface {
 	// selected lists what matched at the commit until and is not changed yet.
-	selected(ctx context.Context, until uint64) (query.Found, error)
-	// changed counts what the request has changed so far.
-	changed(ctx context.Context) (int, error)
-	// commands returns the commands for the first ones of a chunk: one for each, and at least one.
-	commands(ctx context.Context, chunk []query.Selected) ([]command.Command, error)
+	selected(ctx context.Context, b *bulk) (query.Found, error)
+	commandFor(query.Selected) command.Command
 }
 
-// carryOut changes what matches and existed at the time of the request, until the time is over. It counts the
-// events with the request's id, so a repeated request continues, and answers with the total. A record that the request
-// has changed is not selected again.
-func (b *bulk) carryOut(ctx context.Context) (matched, changed int, err error) {
-	if !b.dryRun {
-		if err := b.changer.scheduler.CheckLeader(); err != nil {
-			return 0, 0, err
-		}
-		b.r.setForwardID() // its events are found by the id
-	}
-	last, err := b.changer.lastCovered(ctx, b.r)
-	if err != nil {
+// carryOut changes what matches, until the time is over. It counts the events with the request's id, so a duplicate
+// continues, and responds with the total. What somebody else changes at the same moment is left for the next request.
+func (b *bulk) carryOut(ctx context.Context, of bulkChange) (matched, changed int, _ error) {
+	if err := b.tally.update(ctx, b.changer, b.r); err != nil {
 		return 0, 0, err
 	}
-	if b.until == 0 || b.until > last {
-		b.until = last
-	}
-	if changed, err = b.of.changed(ctx); err != nil {
-		return 0, 0, err
-	}
-	found, err := b.of.selected(ctx, b.until)
+	changed = b.tally.events
+
+	found, err := of.selected(ctx, b)
 	if changed > 0 && api.Is(err, api.NotFound) {
 		err = nil // the function was deleted after the first time
 	}
+
 	left := found.First
 	matched = changed + found.Count
 	if err != nil || b.dryRun || len(left) == 0 {
 		return matched, changed, err
 	}
+
 	for more := true; more; more = len(left) > 0 && time.Now().Before(lastStart(ctx)) {
-		if left, err = b.changeChunk(ctx, left); err != nil {
-			return 0, 0, b.r.callerError(err)
+		commands := make([]command.Command, min(bulkChunk, len(left)))
+		for n := range commands {
+			commands[n] = of.commandFor(left[n])
 		}
+
+		results, err := b.store(ctx, commands)
+		if err != nil {
+			return 0, 0, err
+		}
+		if results == nil {
+			break
+		}
+		left = left[len(results):]
 	}
-	changed, err = b.of.changed(ctx)
-	return matched, changed, b.r.callerError(err)
+
+	err = b.tally.update(ctx, b.changer, b.r)
+	return matched, b.tally.events, err
 }
 
-// changeChunk changes the first ones of what is left, and returns the others. What somebody else changes at the same
-// moment is left for the next request.
-func (b *bulk) changeChunk(ctx context.Context, left []query.Selected) ([]query.Selected, error) {
-	commands, err := b.of.commands(ctx, left[:min(bulkChunk, len(left))])
-	if err != nil {
-		return nil, err
-	}
+// store decides the first commands, as many as the time allows, and returns their results. It returns none if the disk has
+// filled up during the request, whose response then says how many records are changed.
+func (b *bulk) store(ctx context.Context, commands []command.Command) ([]scheduler.Result, error) {
 	did, err := b.changer.decide(ctx, b.r, scheduler.Request{Commands: commands, Until: lastStart(ctx)})
 	if err != nil {
 		return nil, err
 	}
-	if refused := did.Results[0].Err; !did.Stores() && refused != nil && api.OutcomeOf(refused) == api.NotStored { // the disk is full
-		if *b.r.stored {
-			return nil, nil // the answer says how many records are changed
-		}
-		return nil, refused
+
+	refused := did.Results[0].Err
+	isDiskFull := !did.Stores() && refused != nil && api.OutcomeOf(refused) == api.NotStored
+	switch {
+	case !isDiskFull:
+		return did.Results, nil
+	case *b.r.stored:
+		return nil, nil
 	}
-	return left[len(did.Results):], nil
+	return nil, refused
 }

@@ -23,6 +23,7 @@ type changer struct {
 	reader     *query.Reader
 	logger     *slog.Logger
 	signatures signatures
+	bulks      *bulkMemories
 }
 
 // by returns the author, time and cause of the request's events.

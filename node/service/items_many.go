@@ -48,8 +48,12 @@ func (h *items) changeMany(ctx context.Context, c *itemChange) (matched, changed
 	if err := checkItemFilter(c.r.verb, c.filter); err != nil {
 		return 0, 0, err
 	}
-	b := bulk{changer: h.changer, r: c.r, of: c, dryRun: c.dryRun}
-	return b.carryOut(ctx)
+
+	err := h.changer.inBulk(ctx, c.r, c.dryRun, 0, func(b *bulk) (hasMore bool, err error) {
+		matched, changed, err = b.carryOut(ctx, c)
+		return changed < matched, err
+	})
+	return matched, changed, err
 }
 
 // checkItemFilter returns an error for an empty filter, and for a status whose items cannot be changed.
@@ -73,12 +77,12 @@ type itemChange struct {
 	// applies leaves out items that the change does not concern.
 	applies func(job *projection.Job, zone func() string, caller *projection.User) bool
 	command func(query.Selected) command.Command
-	done    map[string]bool // the items that the request has changed, as of the last count
 }
 
 // selected lists the newest items first. It leaves out what was created after the commit until, and what the request has
 // changed already.
-func (c *itemChange) selected(ctx context.Context, until uint64) (query.Found, error) {
+func (c *itemChange) selected(ctx context.Context, b *bulk) (query.Found, error) {
+	until := b.until
 	rd, by := c.items.reader, c.r.caller()
 	var caller *projection.User
 	if err := rd.Read(ctx, by, func(st *projection.State) { caller = st.UserByRef(c.r.user, true) }); err != nil {
@@ -88,7 +92,7 @@ func (c *itemChange) selected(ctx context.Context, until uint64) (query.Found, e
 	found, err := rd.EachQueued(ctx, by, c.filter, c.dryRun, func(job *projection.Job, zone func() string) bool {
 		applies := c.applies(job, zone, caller)
 		old := job.Seq <= until || c.dryRun
-		if applies && !old && job.Revision > 1 && !c.done[job.ID] && len(later) < bulkChunk { // the rest comes next time
+		if applies && !old && job.Revision > 1 && !b.tally.subjects[job.ID] && len(later) < bulkChunk { // the rest comes next time
 			later = append(later, *job)
 		}
 		return applies && old
@@ -107,20 +111,4 @@ func (c *itemChange) selected(ctx context.Context, until uint64) (query.Found, e
 	return found, err
 }
 
-// changed counts the events of the request: one for each item.
-func (c *itemChange) changed(ctx context.Context) (int, error) {
-	past, err := c.items.changer.past(ctx, c.r)
-	c.done = map[string]bool{}
-	for _, p := range past {
-		c.done[p.event.Subject] = true
-	}
-	return len(past), err
-}
-
-func (c *itemChange) commands(_ context.Context, chunk []query.Selected) ([]command.Command, error) {
-	commands := make([]command.Command, len(chunk))
-	for n, of := range chunk {
-		commands[n] = c.command(of)
-	}
-	return commands, nil
-}
+func (c *itemChange) commandFor(of query.Selected) command.Command { return c.command(of) }
