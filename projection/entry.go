@@ -31,6 +31,8 @@ type Entry struct {
 	// Attempts counts the claims that were not handed back, and Claimed is the time of the last one. Both are 0 before the first.
 	Attempts int
 	Claimed  eventlog.Time
+	// MayRerunCall is false unless the job is the rerun of a call, or one of a release whose reruns do not tell.
+	MayRerunCall bool
 
 	retries, irregular bool // see QueueClass
 }
@@ -50,6 +52,10 @@ func (job *Job) executor() string {
 	return job.Live.Run.Executor
 }
 
+func (job *Job) mayRerunCall() bool {
+	return job.RetryOf != "" && (job.Caller != "" || job.Live.FirstCaller != "" || job.Live.Work == "")
+}
+
 // lastAttempt is Entry.Attempts and Entry.Claimed.
 func (job *Job) lastAttempt() (attempts int, claimed eventlog.Time) {
 	if job.FirstClaimed == 0 || job.Live.Run == nil {
@@ -66,7 +72,7 @@ func (job *Job) Entry() *Entry {
 		Job: *job, Due: job.Live.Due, Modified: job.End().Time, Waits: job.Waiting() != nil, Pinned: job.Pinned(), Expired: job.Expired(),
 		DueTime: job.dueTime(), FailureGroup: group, MessageHash: message, FailedFor: job.failedFor(),
 		Pool: job.pool(), Executor: job.executor(), retries: job.WaitsForRetry(), irregular: job.isIrregular(),
-		Attempts: attempts, Claimed: claimed,
+		Attempts: attempts, Claimed: claimed, MayRerunCall: job.mayRerunCall(),
 	}
 }
 
@@ -79,7 +85,7 @@ func encodeEntry(job *Job) string {
 	for _, n := range [...]int64{
 		int64(job.Created), int64(job.RunDateTime), int64(job.FirstClaimed), int64(job.Live.Due - job.RunDateTime), int64(job.Seq), int64(job.Fired),
 		int64(job.Batch), int64(job.Revision), int64(job.Failure), int64(job.Took), int64(job.Pinned()), int64(job.dueTime()),
-		int64(bits(job.WaitsForRetry(), job.isIrregular())), int64(attempts), int64(claimed - job.FirstClaimed),
+		int64(bits(job.WaitsForRetry(), job.isIrregular(), job.mayRerunCall())), int64(attempts), int64(claimed - job.FirstClaimed),
 	} {
 		b = binary.AppendVarint(b, n)
 	}
@@ -129,6 +135,7 @@ func (e *Entry) decode(b []byte) {
 	flags = byte(number())
 	e.retries = bit(flags, 0)
 	e.irregular = bit(flags, 1)
+	e.MayRerunCall = bit(flags, 2)
 	e.Attempts = int(number())
 	e.Claimed = e.FirstClaimed + eventlog.Time(number())
 	e.Modified = 0

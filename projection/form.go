@@ -13,7 +13,7 @@ import (
 )
 
 // rowsVersion must grow when Evolve, a key or an index row changes, and the fields of the rows stay the same.
-const rowsVersion = 24
+const rowsVersion = 25
 
 // Form identifies the format of this release's rows: a hash of their fields and of rowsVersion. Do not compare or open
 // stores of another form; fold the log instead.

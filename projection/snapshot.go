@@ -10,10 +10,16 @@ import (
 )
 
 // Snapshot is a fixed view of all jobs in a store, for lists and counts. A read that fails panics with a *StoreError.
-type Snapshot struct{ rows Reader }
+// It is for one goroutine.
+type Snapshot struct {
+	rows                        Reader
+	works, workIDs, settlements readAhead
+}
 
 // NewSnapshot reads rows that do not change.
-func NewSnapshot(rows Reader) *Snapshot { return &Snapshot{rows} }
+func NewSnapshot(rows Reader) *Snapshot {
+	return &Snapshot{rows: rows, works: readAhead{prefix: prefixWork}, workIDs: readAhead{prefix: prefixWorkID}, settlements: readAhead{prefix: prefixSettlement}}
+}
 
 // Seq is the sequence of the last commit in the snapshot.
 func (v *Snapshot) Seq() uint64 { return readHead(v.rows).Seq }
@@ -33,6 +39,17 @@ func (v *Snapshot) Job(id string) (job *Job) {
 	}
 	check(err)
 	return job
+}
+
+// IDsWithPrefix visits the ids of the jobs that begin with a prefix.
+func (v *Snapshot) IDsWithPrefix(prefix string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for key := range scan(v.rows, prefixJob+prefix, after(prefixJob+prefix)) {
+			if !yield(string(key[len(prefixJob):])) {
+				return
+			}
+		}
+	}
 }
 
 // Steps visits the steps that a job has ended, in their order.

@@ -31,16 +31,19 @@ func (e *Entry) WorkRun() work.Run {
 
 // Work returns the work of a job.
 func (v *Snapshot) Work(e *Entry) work.Row {
-	row := work.Row{ID: e.RunID()}
+	run := e.RunID()
+	row := work.Row{ID: run}
 	switch {
 	case e.DueTime != 0:
 		row = v.storedWork(work.DueID(e.Trigger, e.DueTime))
 	case e.Repeated || e.RetryOf != "" || e.Caller != "" || e.Scheduled:
-		v.readDerived(prefixWorkID+e.ID, &row.ID)
+		if id := v.workIDs.get(v.rows, e.ID); id != nil {
+			row.ID = string((&cborReader{rest: id}).bytes())
+		}
 		row = v.storedWork(row.ID)
 	}
 
-	if row.Run(e.RunID()).ID == "" {
+	if row.Run(run).ID == "" {
 		return row.With(e.WorkRun())
 	}
 	return row
@@ -74,24 +77,53 @@ func (v *Snapshot) Restored() eventlog.Time { return readHead(v.rows).Local.Rest
 
 func (v *Snapshot) storedWork(id string) work.Row {
 	row := work.Row{ID: id}
-	v.readDerived(prefixWork+id, &row.Runs)
+	if encoded := v.works.get(v.rows, id); encoded != nil {
+		row.Runs = readWorkRuns(&cborReader{rest: encoded})
+	}
 
 	if trigger, _ := work.DueTime(id); trigger != "" {
-		stored, err := v.rows.Get([]byte(prefixSettlement + id))
-		check(err)
-		row.Settlement = decodeSettlement(stored)
+		row.Settlement = decodeSettlement(v.settlements.get(v.rows, id))
 	}
 	return row
 }
 
-// readDerived reads a row that the log does not state. It leaves the value unchanged if there is none.
-func (v *Snapshot) readDerived(key string, value any) {
-	encoded, err := v.rows.Get([]byte(key))
-	check(err)
-
-	if encoded != nil {
-		check(decoding.Unmarshal(encoded, value))
+// readWorkRuns takes a fifth of the time of reflection. The keys here repeat the tags of work.Run.
+func readWorkRuns(r *cborReader) []work.Run {
+	runs := make([]work.Run, r.length())
+	for n := range runs {
+		run := &runs[n]
+		for range r.length() {
+			switch r.number() {
+			case 1:
+				run.ID = string(r.bytes())
+			case 2:
+				run.Status = work.Status(r.number())
+			case 3:
+				run.RetryOf = string(r.bytes())
+			case 4:
+				r.decode(&run.Backfill)
+			case 5:
+				r.decode(&run.Try)
+			case 6:
+				r.decode(&run.OtherUser)
+			case 7:
+				run.Created = eventlog.Time(r.number())
+			case 8:
+				run.Began = eventlog.Time(r.number())
+			case 9:
+				run.Ended = eventlog.Time(r.number())
+			case 10:
+				run.Seq = uint64(r.number())
+			case 11:
+				run.Data = uint64(r.number())
+			case 12:
+				r.decode(&run.HandsOn)
+			default:
+				r.skip()
+			}
+		}
 	}
+	return runs
 }
 
 func decodeSettlement(stored []byte) (settlement *work.Settlement) {

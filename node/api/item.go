@@ -151,6 +151,8 @@ type ItemList struct {
 	// Order sorts by due time if it is OrderDue. Defaults to the newest first.
 	Order string `json:"order,omitzero"`
 	Where *Where `json:"where,omitzero"` // selects by values in the data, such as {"customer.id": 5}
+	// Partial lets a list with the filter "name" respond at once, as a search does: a page may be short or empty and still have a next.
+	Partial bool `json:"partial,omitzero"`
 	// ExpiredSince selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun.
 	ExpiredSince string `json:"expired_since,omitzero"`
 	// Brief leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted.

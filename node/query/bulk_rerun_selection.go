@@ -109,7 +109,7 @@ func (b *Reruns) consider(v *snapshot, of *callers, e *projection.Entry) (row wo
 		b.counts.Deleted++
 	case !b.exact && !v.needsAttention(b.filter, e), row.Settles(run), e.Try && v.Job(e.ID).Live.Draft != nil:
 		b.counts.Settled++
-	case of.own(&e.Job), of.restart(row, b.in.KeepSteps):
+	case of.own(e), of.restart(row, b.in.KeepSteps):
 		b.counts.Called++
 	case !b.exact && trigger != "" && !row.NeedsRun():
 		b.succeeded++

@@ -14,10 +14,10 @@ type callers struct {
 }
 
 // own reports whether a caller, at any depth, may do the work of a run again. A rerun has the callers of its original.
-func (c *callers) own(job *projection.Job) bool {
-	caller := job.Caller
-	if job.RetryOf != "" {
-		caller = c.v.works().Caller(c.v.Job(job.ID)) // an entry has no Live
+func (c *callers) own(e *projection.Entry) bool {
+	caller := e.Caller
+	if e.MayRerunCall {
+		caller = c.v.works().Caller(c.v.Job(e.ID)) // an entry has no Live
 	}
 	if caller == "" {
 		return false
@@ -56,5 +56,5 @@ func (c *callers) mayCallAgain(caller *projection.Job) bool {
 	}
 
 	e := caller.Entry()
-	return caller.Repeated || c.v.works().of(e).Successor(e.RunID()).ID != "" || c.selected.has(e) || c.own(caller)
+	return caller.Repeated || c.v.works().of(e).Successor(e.RunID()).ID != "" || c.selected.has(e) || c.own(e)
 }

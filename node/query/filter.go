@@ -95,22 +95,44 @@ func (rd *Reader) selectJobs(ctx context.Context, by Caller, in api.ItemFilter) 
 	if s.rule, err = rd.refFilter(ctx, by, eventlog.EntityRule, "rule", in.Rule); err != nil {
 		return s, err
 	}
-	if s.key = in.Key; in.Key != "" || in.Name != "" {
-		seesKeys, err := rd.seesContents(ctx, by)
-		if err != nil {
-			return s, err
-		}
-		if in.Key != "" && !seesKeys {
-			return s, errKeyHidden()
-		}
-		named, keyed := nameFilter(in.Name), keyFilter(in.Key)
-		s = s.that(func(e *projection.Entry) bool { return keyed(e.Key) && named(e.Name) && (seesKeys || !e.NamedByKey) })
+	s, err = rd.withKeyAndName(ctx, by, s, in)
+	if err != nil {
+		return s, err
 	}
 	s.runner, err = rd.refFilter(ctx, by, eventlog.EntityUser, "running_user", in.RunningUser)
 	if err != nil || !in.WithoutBuiltIn {
 		return s, err
 	}
 	return rd.withoutBuiltIn(ctx, by, s)
+}
+
+func (rd *Reader) withKeyAndName(ctx context.Context, by Caller, s selection, in api.ItemFilter) (selection, error) {
+	if in.Key != "" {
+		seesKeys, err := rd.seesContents(ctx, by)
+		if err != nil {
+			return s, err
+		}
+		if !seesKeys {
+			return s, errKeyHidden()
+		}
+
+		keyed := keyFilter(in.Key)
+		s.key = in.Key
+		s = s.that(func(e *projection.Entry) bool { return keyed(e.Key) })
+	}
+
+	if in.Name == "" {
+		return s, nil
+	}
+	named, err := rd.nameTest(ctx, by, in.Name)
+	return s.that(named), err
+}
+
+// nameTest selects the jobs whose name contains a text. A name that is a key needs a role that sees keys.
+func (rd *Reader) nameTest(ctx context.Context, by Caller, part string) (func(*projection.Entry) bool, error) {
+	seesKeys, err := rd.seesContents(ctx, by)
+	named := nameFilter(part)
+	return func(e *projection.Entry) bool { return named(e.Name) && (seesKeys || !e.NamedByKey) }, err
 }
 
 // runFilter is the checked filter of a list of runs.

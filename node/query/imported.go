@@ -14,6 +14,7 @@ func (s selection) ofList(name string) selection {
 	}
 
 	prefix := rowid.OfList(name)
+	s.idPrefix = prefix
 	return s.that(func(e *projection.Entry) bool { return strings.HasPrefix(e.ID, prefix) })
 }
 

@@ -19,11 +19,20 @@ func (rd *Reader) ListItems(ctx context.Context, by Caller, in api.ItemList) (Pa
 }
 
 func (rd *Reader) listItems(ctx context.Context, by Caller, in api.ItemList, text *textSearch) (Page, error) {
+	partialName := ""
+	if in.Partial { // the search tests the name, since it can stop at any job
+		partialName = in.Name
+		in.Name = ""
+	}
+
 	s, err := rd.selectListedItems(ctx, by, in)
 	if err != nil {
 		return Page{}, err
 	}
 	l, err := rd.newJobList(ctx, by, in.List, in.Where, text)
+	if err == nil && partialName != "" {
+		l.search.named, err = rd.nameTest(ctx, by, partialName)
+	}
 	if err != nil {
 		return Page{}, err
 	}
@@ -183,6 +192,7 @@ func (rd *Reader) newJobList(ctx context.Context, by Caller, in api.List, where 
 	}
 
 	l.search.text = text
+	l.search.isFirst = in.Cursor == ""
 	return l, nil
 }
 

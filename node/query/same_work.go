@@ -60,7 +60,7 @@ func (w *works) of(e *projection.Entry) work.Row {
 		row = row.Merge(w.store.DueWork(trigger, at))
 	}
 
-	mayBeOfCall := trigger == "" && e.RetryOf != "" && !e.Repeated
+	mayBeOfCall := trigger == "" && e.MayRerunCall && !e.Repeated
 	if !mayBeOfCall {
 		return row
 	}

@@ -143,15 +143,29 @@ func byDue(s selection, plan projection.Range) projection.Range {
 	return projection.Range{Order: projection.ItemsByDue, Statuses: plan.Statuses, From: projection.Cursor{Time: s.due.from}, To: projection.Cursor{Time: s.due.to}}
 }
 
-// lookUp returns the jobs with the ids or the key of a selection. It returns nil if the selection has neither.
+// lookUp returns the jobs with the ids, the key or the imported list of a selection. It returns nil if only a scan finds them.
 func (v *snapshot) lookUp(s selection) entries {
 	switch {
 	case s.ids != nil:
 		return v.withIDs(s.ids)
 	case s.key != "":
 		return v.withKey(s.key)
+	case s.idPrefix != "":
+		return v.withIDPrefix(s.idPrefix)
 	}
 	return nil
+}
+
+// withIDPrefix returns nil for more than sortMax jobs, since it reads each one whole.
+func (v *snapshot) withIDPrefix(prefix string) entries {
+	var ids []string
+	for id := range v.IDsWithPrefix(prefix) {
+		if len(ids) == sortMax {
+			return nil
+		}
+		ids = append(ids, id)
+	}
+	return v.withIDs(ids)
 }
 
 // shortcut is lookUp, or else the items with the due times of a selection. These may be far fewer than those of its plan.

@@ -13,14 +13,22 @@ import (
 // long as a thousand rows.
 const pendingMax = 4
 
-// searchTime ends a search on a slow disk before the deadline of its request.
-const searchTime = time.Second
+const (
+	// firstSearchTime ends the first request of a search, so that its results show at once, and each key costs little.
+	firstSearchTime = 40 * time.Millisecond
+	// searchTime ends each further request. A search that its user has left costs the node no more than that.
+	searchTime = 200 * time.Millisecond
+)
 
 // search reads whole jobs for one request, and selects them by their data or by a text.
 type search struct {
-	where    api.Where // if it is empty and text is nil, the search selects all, without a bound
-	text     *textSearch
-	searched int // jobs
+	// Without these three, the search selects all, without a bound.
+	where api.Where
+	text  *textSearch
+	named func(*projection.Entry) bool // the filter name of a partial list
+
+	isFirst  bool // the request has no cursor
+	searched int  // jobs
 	bytes    int
 	last     projection.Cursor // of the last job searched
 	stopped  bool              // at its bound, before the end of the list
@@ -64,12 +72,16 @@ func (s *search) hits(ctx context.Context, v *snapshot, of ordered) iter.Seq[hit
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 
-		begun := time.Now()
+		end := time.Now().Add(searchTime)
+		if s.isFirst {
+			end = time.Now().Add(firstSearchTime)
+		}
+
 		atBound := false
 		var queue []pendingHit
 
 		for at, e := range of {
-			slow := s.searched > 0 && time.Since(begun) > searchTime
+			slow := s.searched > 0 && time.Until(end) < 0
 			atBound = slow || s.searched == api.WhereRecordsMax || s.bytes > api.WhereBytesMax
 			if atBound {
 				break
@@ -100,14 +112,19 @@ func (s *search) hits(ctx context.Context, v *snapshot, of ordered) iter.Seq[hit
 // begin searches what the store has of a job. If only the streams can tell, it starts to read them.
 func (s *search) begin(ctx context.Context, v *snapshot, e *projection.Entry, at projection.Cursor) (pending pendingHit, possible bool) {
 	pending = pendingHit{id: e.ID, at: at}
-	if len(s.where) == 0 && s.text == nil {
-		return pending, true
+	readsRow := len(s.where) > 0 || s.text != nil
+	if readsRow || s.named != nil {
+		s.searched++
+		pending.searched = s.searched
+	}
+
+	possible = s.named == nil || s.named(e)
+	if !possible || !readsRow {
+		return pending, possible
 	}
 
 	job := v.Contents(e)
-	s.searched++
 	s.bytes += job.Size()
-	pending.searched = s.searched
 
 	possible = matches(s.where, job.Live.Data)
 	if !possible || s.text == nil {

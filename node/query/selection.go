@@ -27,6 +27,7 @@ type selection struct {
 
 	// These fields tell where the jobs are. Invariant: tests reject each job that lies elsewhere.
 	ids                 []string          // of items or runs; nil for all
+	idPrefix            string            // of items; "" for all
 	key                 string            // as in api.ItemFilter
 	scope               *projection.Scope // of runs: their trigger, caller, batch, or the run that they repeat
 	itemsInScope        bool

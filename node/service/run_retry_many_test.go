@@ -15,6 +15,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
@@ -315,19 +316,8 @@ func TestRetryManyGoesOnWithASlowLog(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				c := newTestCluster(t)
+				c, _ := slowFailures(t, tt.failures, tt.read)
 				defer c.stop()
-				log := &slowLog{Log: c.log}
-				c.startOn("a", log)
-				c.heartbeat()
-				c.createFunction()
-				time.Sleep(time.Hour)
-				for range tt.failures {
-					run := c.must("a", "function.run", "", `{"id":"hello"}`)
-					c.must("a", "run.signal", "", fmt.Sprintf(`{"id":%q,"name":"go"}`, run)) // keep_steps reads only runs with steps or signals
-					c.end(run, command.EndedFailed)
-				}
-				log.takes = tt.read
 
 				requests, refusals := 0, 0
 				for done := (api.RetriedMany{}); done.Retried < tt.failures; requests++ {
@@ -346,4 +336,80 @@ func TestRetryManyGoesOnWithASlowLog(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A change that takes several requests looks at each run again before its rerun. So it spares what users have rerun or
+// resolved since its selection.
+func TestRetryManySparesWhatChangesBetweenItsRequests(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, runs := slowFailures(t, 6, deadline/4)
+		defer c.stop()
+
+		const body = `{"function":"hello","keep_steps":true,"repeat":true}`
+		first := c.continueRetries(body)
+		if first.Retried == 0 || first.Retried > 4 {
+			t.Fatalf("the first request reruns %d runs, want 1 to 4", first.Retried)
+		}
+
+		c.must("a", "run.retry", "", fmt.Sprintf(`{"id":%q,"repeat":true}`, runs[5]))
+		c.must("a", "run.resolve", "", fmt.Sprintf(`{"id":%q}`, runs[5]))
+
+		last := c.continueRetries(body)
+		if last.Matched != first.Retried || last.Retried != first.Retried || last.Repeated != 1 || last.Settled != 5-first.Retried {
+			t.Errorf("after %d reruns: got %+v, want no more, 1 repeated, and the others settled", first.Retried, last)
+		}
+	})
+}
+
+// A change may take longer than Belfry remembers the id of a request. Its responses still count all its reruns.
+func TestRetryManyCountsBeyondTheMemoryOfItsID(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const failures = 70
+
+		c, _ := slowFailures(t, failures, deadline/3)
+		defer c.stop()
+
+		began := time.Now()
+		for done := 0; done < failures; time.Sleep(bulkMemoryTime * 2 / 3) {
+			got := c.continueRetries(`{"function":"hello","keep_steps":true,"repeat":true}`)
+			if got.Matched != failures || got.Retried <= done {
+				t.Fatalf("after %d reruns and %v: got %+v, want more of %d", done, time.Since(began), got, failures)
+			}
+			done = got.Retried
+		}
+
+		if took := time.Since(began); took < projection.RequestMemory {
+			t.Errorf("the change took %v, so the log is not slow enough for this test", took)
+		}
+	})
+}
+
+// slowFailures starts a node with failed runs whose reruns with keep_steps each wait for one read of the log.
+func slowFailures(t *testing.T, failures int, read time.Duration) (c *testCluster, runs []string) {
+	c = newTestCluster(t)
+	log := &slowLog{Log: c.log}
+	c.startOn("a", log)
+	c.heartbeat()
+	c.createFunction()
+	time.Sleep(time.Hour)
+
+	for range failures {
+		run := c.must("a", "function.run", "", `{"id":"hello"}`)
+		c.must("a", "run.signal", "", fmt.Sprintf(`{"id":%q,"name":"go"}`, run)) // keep_steps reads only runs with steps or signals
+		c.end(run, command.EndedFailed)
+		runs = append(runs, run)
+	}
+
+	log.takes = read
+	return c, runs
+}
+
+// continueRetries sends a request with the same id as all others.
+func (c *testCluster) continueRetries(body string) (got api.RetriedMany) {
+	c.t.Helper()
+	answer, refusal := c.ask("a", "run.retry_many", "once", body)
+	if err := json.Unmarshal(answer, &got); refusal != nil || err != nil {
+		c.t.Fatal(refusal, err)
+	}
+	return got
 }

@@ -92,6 +92,16 @@ func TestWhereSearchesInParts(t *testing.T) {
 				t.Errorf("%s: got %v after pages that searched %v, want %s after one full search", where, got, searched, item.id)
 			}
 		}
+
+		for _, order := range []string{"", api.OrderDue} {
+			filter := fmt.Sprintf(`"name":"1999","order":%q`, order)
+			parts := 1
+			got := c.pagesOf("item.list", filter+`,"partial":true`, func(api.Page[api.Meta]) { parts++ })
+			if want := c.pagesOf("item.list", filter, nil); !slices.Equal(got, want) || parts != 2 {
+				t.Errorf("%s: a partial list has %v in %d parts, want %v in 2", filter, got, parts, want)
+			}
+		}
+
 		var whole api.Counted
 		for parts := 1; parts == 1 || whole.Next != ""; parts++ {
 			answer, refusal := c.ask("a", "item.count", "", fmt.Sprintf(`{"where":{"n":%d},"cursor":%q}`, all[len(all)-1].n, whole.Next))
