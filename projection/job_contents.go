@@ -1,18 +1,53 @@
 package projection
 
-import "github.com/belfryhq/belfry/eventlog"
+import (
+	"slices"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// preloadBytesMax bounds the rows that PreloadContents keeps.
+const preloadBytesMax = 1 << 20
+
+// PreloadContents reads the rows of the jobs whose Contents come next. It sorts the ids, since the store finds a key faster
+// just behind the one before.
+func (v *Snapshot) PreloadContents(ids []string) {
+	slices.Sort(ids)
+	v.preloaded = make(map[string][]byte, len(ids))
+
+	size := 0
+	for _, id := range ids {
+		row := v.jobRow(id)
+		v.preloaded[id] = row
+
+		size += len(row)
+		if size > preloadBytesMax {
+			return
+		}
+	}
+}
+
+// jobRow returns the encoded job, or nil for an unknown id.
+func (v *Snapshot) jobRow(id string) []byte {
+	if row, isPreloaded := v.preloaded[id]; isPreloaded {
+		return row
+	}
+
+	row, err := v.rows.Get([]byte(prefixJob + id))
+	check(err)
+	if row != nil {
+		_, row = splitStated(row)
+	}
+	return row
+}
 
 // Contents returns the job of an entry with only the further fields that searches read: its texts, and where its steps and
 // attempts are. Job takes five times as long to decode a row. The keys here repeat the tags of the structs.
 func (v *Snapshot) Contents(e *Entry) *Job {
-	row, err := v.rows.Get([]byte(prefixJob + e.ID))
-	check(err)
-	_, encoded := splitStated(row)
-
 	job := e.Job
 	job.Live = new(LiveJob)
 
-	r := &cborReader{rest: encoded}
+	r := &cborReader{rest: v.jobRow(e.ID)}
 	for range r.length() {
 		switch r.number() {
 		case 10:

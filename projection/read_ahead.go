@@ -1,7 +1,14 @@
 package projection
 
+import (
+	"cmp"
+	"strings"
+)
+
 const (
-	// After each readAheadEvery single reads, a readAhead reads readAheadRows in one scan. Both take about equally long, so
+	// readAheadAfter is how many single reads come before the first scan. A page, or a chunk of reruns, needs no more.
+	readAheadAfter = 256
+	// After each readAheadEvery further ones, a readAhead reads readAheadRows in one scan. Both take about equally long, so
 	// a query that needs few of those rows takes at most twice its time.
 	readAheadEvery = 32
 	readAheadRows  = 512
@@ -20,28 +27,32 @@ type readAhead struct {
 
 // get returns nil for an unknown id. The value is read-only.
 func (a *readAhead) get(from Reader, id string) []byte {
-	if a.from != "" && id >= a.from[len(a.prefix):] {
-		return a.rows[id]
-	}
-
-	a.misses++
-	if a.misses%readAheadEvery == 0 && len(a.rows) < readAheadMax {
-		a.scan(from)
+	value, isKnown := a.rows[id]
+	if isKnown || a.from != "" && id >= a.from[len(a.prefix):] {
+		return value
 	}
 
 	value, err := from.Get([]byte(a.prefix + id))
 	check(err)
+	if len(a.rows) >= readAheadMax {
+		return value
+	}
+
+	if a.rows == nil {
+		a.rows = map[string][]byte{}
+	}
+	a.rows[strings.Clone(id)] = value // the id may share its memory with a whole entry
+
+	a.misses++
+	if a.misses > readAheadAfter && a.misses%readAheadEvery == 0 {
+		a.scan(from)
+	}
 	return value
 }
 
 func (a *readAhead) scan(from Reader) {
-	if a.from == "" {
-		a.from = after(a.prefix)
-		a.rows = map[string][]byte{}
-	}
-
 	left := readAheadRows
-	for key, value := range scanBackward(from, a.prefix, a.from) {
+	for key, value := range scanBackward(from, a.prefix, cmp.Or(a.from, after(a.prefix))) {
 		a.rows[string(key[len(a.prefix):])] = append([]byte{}, value...)
 
 		left--

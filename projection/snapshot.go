@@ -14,6 +14,7 @@ import (
 type Snapshot struct {
 	rows                        Reader
 	works, workIDs, settlements readAhead
+	preloaded                   map[string][]byte // the rows of jobs, by their ids
 }
 
 // NewSnapshot reads rows that do not change.
@@ -32,12 +33,9 @@ func (v *Snapshot) History() History { return readHead(v.rows).History }
 
 // Job reads the whole record of a job. It returns nil for an unknown id.
 func (v *Snapshot) Job(id string) (job *Job) {
-	encoded, err := v.rows.Get([]byte(prefixJob + id))
-	if err == nil && encoded != nil {
-		_, encoded = splitStated(encoded)
-		err = decoding.Unmarshal(encoded, &job)
+	if encoded := v.jobRow(id); encoded != nil {
+		check(decoding.Unmarshal(encoded, &job))
 	}
-	check(err)
 	return job
 }
 

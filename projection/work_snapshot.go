@@ -36,11 +36,13 @@ func (v *Snapshot) Work(e *Entry) work.Row {
 	switch {
 	case e.DueTime != 0:
 		row = v.storedWork(work.DueID(e.Trigger, e.DueTime))
-	case e.Repeated || e.RetryOf != "" || e.Caller != "" || e.Scheduled:
+	case e.RetryOf != "" || e.Caller != "" || e.Scheduled: // it may have an Original
 		if id := v.workIDs.get(v.rows, e.ID); id != nil {
 			row.ID = string((&cborReader{rest: id}).bytes())
 		}
 		row = v.storedWork(row.ID)
+	case e.Repeated:
+		row = v.storedWork(run)
 	}
 
 	if row.Run(run).ID == "" {

@@ -1,6 +1,8 @@
 package query
 
 import (
+	"slices"
+
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/projection/work"
 )
@@ -34,7 +36,8 @@ func (c *callers) own(e *projection.Entry) bool {
 // restart reports whether a caller makes the call again that has handed on some work. With keep_steps it does not: it takes
 // the result of the successor's rerun.
 func (c *callers) restart(row work.Row, keepsSteps bool) bool {
-	if len(row.Runs) < 2 {
+	isSuccessor := func(r work.Run) bool { return r.RetryOf == "" }
+	if !slices.ContainsFunc(row.Runs[1:], isSuccessor) {
 		return false
 	}
 

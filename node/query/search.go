@@ -80,6 +80,10 @@ func (s *search) hits(ctx context.Context, v *snapshot, of ordered) iter.Seq[hit
 		atBound := false
 		var queue []pendingHit
 
+		if s.readsRows() {
+			of = v.preloading(of)
+		}
+
 		for at, e := range of {
 			slow := s.searched > 0 && time.Until(end) < 0
 			atBound = slow || s.searched == api.WhereRecordsMax || s.bytes > api.WhereBytesMax
@@ -109,17 +113,61 @@ func (s *search) hits(ctx context.Context, v *snapshot, of ordered) iter.Seq[hit
 	}
 }
 
+func (s *search) readsRows() bool { return len(s.where) > 0 || s.text != nil }
+
+// preloading returns the same jobs, and reads their rows in portions. These begin small, since a search may need few jobs.
+func (v *snapshot) preloading(of ordered) ordered {
+	const portionMax = 256 // jobs, whose rows take about a millisecond
+
+	return func(yield func(projection.Cursor, *projection.Entry) bool) {
+		var places []projection.Cursor
+		var portion []projection.Entry
+
+		flush := func() bool {
+			ids := make([]string, len(portion))
+			for n := range portion {
+				ids[n] = portion[n].ID
+			}
+			v.PreloadContents(ids)
+
+			for n := range portion {
+				if !yield(places[n], &portion[n]) {
+					return false
+				}
+			}
+
+			places = places[:0]
+			portion = portion[:0]
+			return true
+		}
+
+		size := 1
+		for at, e := range of {
+			places = append(places, at)
+			portion = append(portion, *e)
+			if len(portion) < size {
+				continue
+			}
+
+			if !flush() {
+				return
+			}
+			size = min(2*size, portionMax)
+		}
+		flush()
+	}
+}
+
 // begin searches what the store has of a job. If only the streams can tell, it starts to read them.
 func (s *search) begin(ctx context.Context, v *snapshot, e *projection.Entry, at projection.Cursor) (pending pendingHit, possible bool) {
 	pending = pendingHit{id: e.ID, at: at}
-	readsRow := len(s.where) > 0 || s.text != nil
-	if readsRow || s.named != nil {
+	if s.readsRows() || s.named != nil {
 		s.searched++
 		pending.searched = s.searched
 	}
 
 	possible = s.named == nil || s.named(e)
-	if !possible || !readsRow {
+	if !possible || !s.readsRows() {
 		return pending, possible
 	}
 

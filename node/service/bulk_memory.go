@@ -38,6 +38,8 @@ type bulkKey struct {
 	election            uint64
 }
 
+func (k bulkKey) isKnownToCaller() bool { return !strings.HasPrefix(k.cause, eventlog.GeneratedCause) }
+
 // bulkMemories has the bulkMemory of each unfinished bulk change.
 type bulkMemories struct {
 	life *lifecycle.Life // of the service
@@ -92,7 +94,7 @@ func (ms *bulkMemories) release(m *bulkMemory, isUnfinished bool) {
 	isKept := ms.all[m.key] == m
 	ms.mu.Unlock()
 
-	if isKept && isUnfinished && !strings.HasPrefix(m.key.cause, eventlog.GeneratedCause) {
+	if isKept && isUnfinished && m.key.isKnownToCaller() {
 		<-m.inUse
 		return
 	}

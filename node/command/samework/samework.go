@@ -32,10 +32,12 @@ func In(state *projection.State) Runs {
 func InSnapshot(v *projection.Snapshot) Runs {
 	begins := v.History().First
 
-	var last *projection.Job // the questions about one run read it several times
+	var recent [2]*projection.Job // the questions about one run read it, and its original, several times
 	get := func(run string) *projection.Job {
-		if last != nil && last.RunID() == run {
-			return last
+		for _, job := range recent {
+			if job != nil && job.RunID() == run {
+				return job
+			}
 		}
 
 		job := v.Job(run)
@@ -46,7 +48,7 @@ func InSnapshot(v *projection.Snapshot) Runs {
 			return nil
 		}
 
-		last = job
+		recent = [...]*projection.Job{job, recent[0]}
 		return job
 	}
 
