@@ -821,6 +821,7 @@ class ItemOperations:
         without_built_in: bool | None = ...,
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
+        partial: bool | None = ...,
         expired_since: _String | None = ...,
         brief: bool | None = ...,
         request_id: str | None = ...,
@@ -844,6 +845,7 @@ class ItemOperations:
             without_built_in: leaves out the items of built-in tasks, such as celery.chord_unlock, unless they have failed
             order: sorts by due time if it is `due`. Defaults to the newest first
             where: selects by values in the data, such as {"customer.id": 5}
+            partial: lets a list with the filter "name" respond at once, as a search does: a page may be short or empty and still have a next
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
             brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
         """
@@ -865,6 +867,7 @@ class ItemOperations:
         without_built_in: bool | None = ...,
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
+        partial: bool | None = ...,
         expired_since: _String | None = ...,
         brief: bool | None = ...,
         text: _String,
@@ -890,6 +893,7 @@ class ItemOperations:
             without_built_in: leaves out the items of built-in tasks, such as celery.chord_unlock, unless they have failed
             order: sorts by due time if it is `due`. Defaults to the newest first
             where: selects by values in the data, such as {"customer.id": 5}
+            partial: lets a list with the filter "name" respond at once, as a search does: a page may be short or empty and still have a next
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
             brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
             text: the text to find, in upper or lower case
@@ -913,6 +917,7 @@ class ItemOperations:
         without_built_in: bool | None = ...,
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
+        partial: bool | None = ...,
         expired_since: _String | None = ...,
         request_id: str | None = ...,
     ) -> Counted:
@@ -935,6 +940,7 @@ class ItemOperations:
             without_built_in: leaves out the items of built-in tasks, such as celery.chord_unlock, unless they have failed
             order: sorts by due time if it is `due`. Defaults to the newest first
             where: selects by values in the data, such as {"customer.id": 5}
+            partial: lets a list with the filter "name" respond at once, as a search does: a page may be short or empty and still have a next
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
         """
     def update(
@@ -3312,6 +3318,7 @@ class Entities:
         without_built_in: bool | None = ...,
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
+        partial: bool | None = ...,
         expired_since: _String | None = ...,
         brief: bool | None = ...,
         request_id: str | None = ...,
@@ -3336,6 +3343,7 @@ class Entities:
         without_built_in: bool | None = ...,
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
+        partial: bool | None = ...,
         expired_since: _String | None = ...,
         brief: bool | None = ...,
         text: _String,
@@ -4362,6 +4370,7 @@ class AsyncItemOperations:
         without_built_in: bool | None = ...,
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
+        partial: bool | None = ...,
         expired_since: _String | None = ...,
         brief: bool | None = ...,
         request_id: str | None = ...,
@@ -4385,6 +4394,7 @@ class AsyncItemOperations:
             without_built_in: leaves out the items of built-in tasks, such as celery.chord_unlock, unless they have failed
             order: sorts by due time if it is `due`. Defaults to the newest first
             where: selects by values in the data, such as {"customer.id": 5}
+            partial: lets a list with the filter "name" respond at once, as a search does: a page may be short or empty and still have a next
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
             brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
         """
@@ -4406,6 +4416,7 @@ class AsyncItemOperations:
         without_built_in: bool | None = ...,
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
+        partial: bool | None = ...,
         expired_since: _String | None = ...,
         brief: bool | None = ...,
         text: _String,
@@ -4431,6 +4442,7 @@ class AsyncItemOperations:
             without_built_in: leaves out the items of built-in tasks, such as celery.chord_unlock, unless they have failed
             order: sorts by due time if it is `due`. Defaults to the newest first
             where: selects by values in the data, such as {"customer.id": 5}
+            partial: lets a list with the filter "name" respond at once, as a search does: a page may be short or empty and still have a next
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
             brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
             text: the text to find, in upper or lower case
@@ -4454,6 +4466,7 @@ class AsyncItemOperations:
         without_built_in: bool | None = ...,
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
+        partial: bool | None = ...,
         expired_since: _String | None = ...,
         request_id: str | None = ...,
     ) -> Counted:
@@ -4476,6 +4489,7 @@ class AsyncItemOperations:
             without_built_in: leaves out the items of built-in tasks, such as celery.chord_unlock, unless they have failed
             order: sorts by due time if it is `due`. Defaults to the newest first
             where: selects by values in the data, such as {"customer.id": 5}
+            partial: lets a list with the filter "name" respond at once, as a search does: a page may be short or empty and still have a next
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
         """
     async def update(
@@ -6853,6 +6867,7 @@ class AsyncEntities:
         without_built_in: bool | None = ...,
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
+        partial: bool | None = ...,
         expired_since: _String | None = ...,
         brief: bool | None = ...,
         request_id: str | None = ...,
@@ -6877,6 +6892,7 @@ class AsyncEntities:
         without_built_in: bool | None = ...,
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
+        partial: bool | None = ...,
         expired_since: _String | None = ...,
         brief: bool | None = ...,
         text: _String,
