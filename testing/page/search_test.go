@@ -17,6 +17,19 @@ const searchedCode = `def execute(current_user, customer, number, **kwargs):
         raise ConnectionError("erp refused")
 `
 
+// slowFind lets the first request of each search of Ctrl K find nothing, and holds the second one until the test says so.
+const slowFind = `{
+	const send = fetch, held = new Promise(resolve => { window.continueSearch = resolve })
+	window.fetch = async (url, request) => {
+		if (!url.endsWith("/api/run/search")) return send(url, request)
+
+		const { cursor, ...first } = JSON.parse(request.body)
+		if (!cursor) return Response.json({ records: [], next: "older", searched: 3000 })
+		await held
+		return send(url, { ...request, body: JSON.stringify(first) })
+	}
+}`
+
 // endlessSearch gives each search a second part, which never responds.
 const endlessSearch = `{
 	const original = window.fetch
@@ -129,7 +142,12 @@ func TestOneSearchFindsAllJobsOfAnOrder(t *testing.T) {
 	createCopies(t, c, 20, `{"name":"Offer","function":"mail","after":"3d","data":{"order":4711}}`)
 	u.fill("A name, a key", "Offer")
 	u.sees("Not all are shown", "All runs with Offer in their name")
+
+	u.evaluate(slowFind, nil)
 	u.fill("A name, a key", "4711")
+	u.sees("Runs with 4711", "Searching older jobs: 3,000 so far")
+	u.screenshot("find-older")
+	u.evaluate("continueSearch()", nil)
 	u.click("All runs with the argument 4711")
 	u.sees("25 found")
 

@@ -88,7 +88,7 @@ export async function ask<T>(name: string, input: object, signal?: AbortSignal, 
         return await send<T>(name, input, id, signal)
       } catch (error) {
         const { code, field, retryAfter } = failure(error)
-        if (code === "timeout" && field === "open") continue // the deletion of a rule has items left to cancel
+        if (code === "timeout" && field === "open") continue // it continues the deletion of a rule, or a bulk change
 
         const busy = code === "unavailable" && retryAfter > 0 && !reads.has(name)
         if (code === "resolving") resolving.value = waits = true
@@ -109,6 +109,16 @@ export async function askAll<R>(name: string, filters: object, signal?: AbortSig
     records.push(...page.records)
     if (!page.next) return { records, next: "" }
     cursor = page.next
+  }
+}
+
+/** Adds a response of a search to its earlier ones. */
+export function joined<R>(earlier: Page<R>, part: Page<R>): Page<R> {
+  return {
+    records: [...earlier.records, ...part.records],
+    next: part.next,
+    searched: (earlier.searched ?? 0) + (part.searched ?? 0),
+    incomplete: earlier.incomplete ?? part.incomplete,
   }
 }
 

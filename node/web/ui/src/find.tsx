@@ -2,7 +2,7 @@
 import type { ComponentChildren } from "preact"
 import { useState } from "preact/hooks"
 import type { Item, Meta, Page, Run } from "./api"
-import { useArgumentHits } from "./find-arguments"
+import { type Hits, useArgumentHits, useNameHits } from "./find-jobs"
 import { useCanvasHit } from "./canvas-hit"
 import { JobStatusInline } from "./job-status"
 import { useAnswer } from "./live"
@@ -22,9 +22,10 @@ const places: [name: string, address: string, needs?: string][] = [
   ["Limits", "/limits"], ["Calendars", "/calendars"], ["Secrets", "/secrets", "secret.list"], ["Variables", "/secrets", "variable.list"],
 ]
 const each = 6 // results of one kind
-const itemsRead = 50 // many of their names are task ids, which may contain any digits
 
 type Result = [kind: ComponentChildren, name: string, address: string]
+
+const keyOf = ([, name, address]: Result) => address + name
 
 const resultOf = (job: Item | Run, name = titleOf(job), address = addressOf("run" in job && job.run || job.id)): Result =>
   [<><When at={"scheduled_for" in job ? job.scheduled_for : job.run_date_time} away={false} seconds={false} /> <JobStatusInline of={job} /></>, name, address]
@@ -36,7 +37,7 @@ const restOf = (isCut: unknown, name: string, address: string): Result[] => isCu
 const suffixOf = (job: Item | Run) => job.id.slice(job.id.indexOf("_"))
 
 /** The jobs that have the text as an argument, except those that are listed above them. */
-function argumentResults(text: string, { hits, isCut }: ReturnType<typeof useArgumentHits>, listed: (Item | Run)[]): Result[] {
+function argumentResults(text: string, { hits, isCut }: Hits<Run>, listed: (Item | Run)[]): Result[] {
   return [
     ...hits.filter(job => !listed.some(other => suffixOf(other) === suffixOf(job))).map(job => resultOf(job)),
     ...restOf(isCut, `All runs with the argument ${text}`, `/runs?text=${encodeURIComponent(text)}&argument=true`),
@@ -45,7 +46,7 @@ function argumentResults(text: string, { hits, isCut }: ReturnType<typeof useArg
 
 export function Find({ close }: { close: () => void }) {
   const [text, setText] = useState("")
-  const [at, setAt] = useState(0)
+  const [picked, setPicked] = useState("") // by its key, since older results may arrive above it
   const words = text.trim()
   const input = words ? { name: words, limit: each } : undefined
   const found = [
@@ -56,8 +57,9 @@ export function Find({ close }: { close: () => void }) {
     ["Limit", useAnswer<Page<Meta>>("limit.list", input)],
     ["Calendar", useAnswer<Page<Meta>>("calendar.list", input)],
   ] as const
-  const named = useAnswer<Page<Item>>("item.list", input && { ...input, limit: itemsRead, order: "due", brief: true })
-  const withArgument = useArgumentHits(seesContents() ? words : "")
+  const looksLikeData = /[=@\d]/.test(words)
+  const named = useNameHits(words)
+  const withArgument = useArgumentHits(seesContents() ? words : "", looksLikeData)
   const keyed = words && seesContents() ? { key: words.replace(/\*$/, "") + "*", limit: each } : undefined
   const items = useAnswer<Page<Item>>("item.list", keyed), runs = useAnswer<Page<Run>>("run.list", keyed && { ...keyed, brief: true })
   const withKey = [...items.value?.records ?? [], ...runs.value?.records.filter(run => run.source.kind !== "item") ?? []]
@@ -65,7 +67,7 @@ export function Find({ close }: { close: () => void }) {
   const hits = useManualHits(words)
   const messages = items.value?.records.filter(item => item.name.startsWith(words) && envelopeOf(item.data)) ?? [] // by their task id
   const isOther = (r: Meta) => !messages.some(({ id }) => id === r.id)
-  const allWithName = named.value?.records.filter(item => isOther(item) && (!hiddenName(item) || item.name.startsWith(words))) ?? []
+  const allWithName = named.hits.filter(item => isOther(item) && (!hiddenName(item) || item.name.startsWith(words)))
   const withName = allWithName.slice(0, each)
   const listed = [...withName, ...withKey]
   const byName = "?name=" + encodeURIComponent(words)
@@ -78,15 +80,14 @@ export function Find({ close }: { close: () => void }) {
       ...restOf(value?.next, `More ${kind.toLowerCase()}s`, `/${kind.toLowerCase()}s${byName}`),
     ]),
     ...withName.map(r => resultOf(r, titleOf(r), addressOf(r.id))),
-    ...restOf(allWithName.length > each || withName.length && named.value?.next, `All runs with ${words} in their name`, "/runs" + byName),
+    ...restOf(allWithName.length > each || named.isCut && (withName.length || !named.hits.length), `All runs with ${words} in their name`, "/runs" + byName),
     ...messages.map(r => resultOf(r, `${r.name} · ${titleOf(r)}`)),
     ...withKey.filter(isOther).map(r => resultOf(r, `${r.key} · ${titleOf(r)}`, addressOf(r.id))),
     ...keyed ? restOf(items.value?.next || runs.value?.next, `All runs with the key ${keyed.key}`, "/runs?key=" + encodeURIComponent(keyed.key)) : [],
   ]
-  const isSearchingRecords = [...found.map(([, answer]) => answer), named, ...keyed ? [items, runs] : []].some(answer => !answer.value && !answer.error)
+  const isSearchingRecords = named.isPending || [...found.map(([, answer]) => answer), ...keyed ? [items, runs] : []].some(answer => !answer.value && !answer.error)
 
   // The manual responds first. If its hits were shown at once, Enter would open one in place of a record that is still on its way.
-  const looksLikeData = /[=@\d]/.test(words)
   const isSearching = !!words && (isSearchingRecords || canvas.isSearching || looksLikeData && withArgument.isPending)
   const searches: Result[] = words && seesContents() ? [["Search", `Runs with ${words}`, `/runs?text=${encodeURIComponent(words)}`]] : []
   if (!isSearching && looksLikeData) results.push(...argumentResults(words, withArgument, listed), ...searches)
@@ -97,7 +98,9 @@ export function Find({ close }: { close: () => void }) {
   if (!looking && !looksLikeData && !namesPage) results.push(...searches)
   if (!looking && !looksLikeData && withArgument.hits.length) results.push(...argumentResults(words, withArgument, listed))
 
-  const chosen = Math.min(at, results.length - 1)
+  const searched = withArgument.searchedSoFar ?? named.searchedSoFar
+  const chosen = Math.max(0, results.findIndex(result => keyOf(result) === picked))
+  const pick = (n: number) => setPicked(results[n] ? keyOf(results[n]) : picked)
   const open = (to?: string) => {
     if (!to) return
 
@@ -106,19 +109,20 @@ export function Find({ close }: { close: () => void }) {
     else go(to)
   }
   const onKeyDown = (event: KeyboardEvent) => {
-    if (event.key === "ArrowDown") setAt(Math.min(chosen + 1, results.length - 1))
-    else if (event.key === "ArrowUp") setAt(Math.max(chosen - 1, 0))
+    if (event.key === "ArrowDown") pick(chosen + 1)
+    else if (event.key === "ArrowUp") pick(chosen - 1)
     else if (event.key === "Enter") open(results[chosen]?.[2])
     else return
     event.preventDefault()
   }
   return <Dialog title="Search" close={close}>
     <input type="text" autofocus data-safe role="combobox" aria-expanded="true" aria-controls="found" aria-activedescendant={`found-${chosen}`} aria-label="A name, a key, an id, an argument, a page or a topic"
-      placeholder="A name, a key, an id, an argument, a page or a topic" value={text} onInput={event => { setText(event.currentTarget.value); setAt(0) }} onKeyDown={onKeyDown} />
+      placeholder="A name, a key, an id, an argument, a page or a topic" value={text} onInput={event => { setText(event.currentTarget.value); setPicked("") }} onKeyDown={onKeyDown} />
     <ul id="found" role="listbox" aria-label="Results" class="found">
       {results.map(([kind, name, to], n) =>
         <li key={to + name} id={`found-${n}`} role="option" aria-selected={n === chosen} onClick={() => open(to)}><span>{name}</span><small>{kind}</small></li>)}
     </ul>
-    {words && !results.length && <p class="soft" role="status">{looking ? "Looking…" : "No name, key or topic matches."}</p>}
+    {searched !== undefined && <p class="soft" role="status">Searching older jobs: {searched.toLocaleString("en")} so far…</p>}
+    {words && !results.length && searched === undefined && <p class="soft" role="status">{looking ? "Looking…" : "No name, key or topic matches."}</p>}
   </Dialog>
 }

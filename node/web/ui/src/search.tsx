@@ -1,6 +1,6 @@
 // The search for a text in items and runs.
 import { useState } from "preact/hooks"
-import { ask, type Meta, type Page } from "./api"
+import { ask, joined, type Meta, type Page } from "./api"
 import { type Answer, useAnswer } from "./live"
 import type { TextMatch } from "./records"
 import { place, setQuery } from "./route"
@@ -68,15 +68,6 @@ export function usePage<R extends Meta>(list: string, filters: Input, watched: s
   const answer = useAnswer<Found<R>>(searches ? list.replace(".list", ".search") : list, input, searches ? [] : watched, searches ? search : undefined)
   const continues = searches && !answer.value && !answer.error && progress?.key === key
   return continues ? { ...answer, sofar: progress.sofar, stop: progress.stop } : answer
-}
-
-function joined<R>(earlier: Page<R>, part: Page<R>): Page<R> {
-  return {
-    records: [...earlier.records, ...part.records],
-    next: part.next,
-    searched: (earlier.searched ?? 0) + (part.searched ?? 0),
-    incomplete: earlier.incomplete ?? part.incomplete,
-  }
 }
 
 /** "2 found in 40,000 searched", with dots while the search continues. */

@@ -119,7 +119,7 @@ async function untilRetried(which: Which): Promise<RetriedMany> {
   for (let last = 0; ;) {
     const answer = await ask<RetriedMany>("run.retry_many", which, undefined, id)
     if (answer.retried >= answer.matched || answer.retried === last) return answer
-    say(`${count(answer.matched - answer.retried, "run")} to go…`)
+    say(`${count(answer.retried, "rerun")} started, ${count(answer.matched - answer.retried, "run")} to go…`)
     last = answer.retried
   }
 }
