@@ -45,7 +45,7 @@ type matcher struct {
 
 func newMatcher(c *client.Client, now eventlog.Time, in sheet.Import, f *sheet.File) *matcher {
 	m := &matcher{
-		client: c, now: now, in: in, file: f, rows: make([]Row, len(f.Rows)),
+		client: c, now: now, in: in, file: f, rows: parseRows(f),
 		items: map[string]*api.Item{}, taken: map[*api.Item]bool{}, versions: map[string][]*api.Item{},
 		skipped: map[*api.Item]bool{}, batches: map[string]bool{}, similar: map[*Row]*api.Item{},
 	}
@@ -53,8 +53,8 @@ func newMatcher(c *client.Client, now eventlog.Time, in sheet.Import, f *sheet.F
 	m.shared = sync.OnceValue(m.settings)
 
 	replacedKeys := map[string]bool{}
-	for n, from := range slices.Backward(f.Rows) {
-		row := Row{Row: from, content: contentOf(from.Item)}
+	for n := range slices.Backward(m.rows) {
+		row := &m.rows[n]
 
 		switch key := row.content.Key; {
 		case key == "", row.Refusal != nil:
@@ -63,9 +63,24 @@ func newMatcher(c *client.Client, now eventlog.Time, in sheet.Import, f *sheet.F
 		default:
 			replacedKeys[key] = row.content.Again == eventlog.AgainReplace
 		}
-		m.rows[n] = row
 	}
 	return m
+}
+
+// parseRows parses the items on two processors, since a person waits for the preview.
+func parseRows(f *sheet.File) []Row {
+	rows := make([]Row, len(f.Rows))
+	parse := func(from, to int) {
+		for n := from; n < to; n++ {
+			rows[n] = Row{Row: f.Rows[n], content: contentOf(f.Rows[n].Item)}
+		}
+	}
+
+	var halves sync.WaitGroup
+	halves.Go(func() { parse(0, len(rows)/2) })
+	parse(len(rows)/2, len(rows))
+	halves.Wait()
+	return rows
 }
 
 // findItems tries the surest way first.
