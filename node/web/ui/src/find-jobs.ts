@@ -25,7 +25,7 @@ export interface Hits<R> {
 
 /** Asks until it has enough hits or has read enough jobs, and returns the hits as they come. */
 function useHits<R>(operation: string, input: { limit: number } | undefined, most: number, askFor = ask<Page<R>>): Hits<R> {
-  const key = JSON.stringify(input)
+  const key = JSON.stringify(input ?? null)
   const [progress, setProgress] = useState<{ key: string; sofar: Page<R> }>()
 
   const search = async (_: string, first: object, signal: AbortSignal): Promise<Page<R>> => {
