@@ -1,1 +1,0 @@
-import"./chunk-HLTTCW2N.js";

@@ -1,0 +1,1 @@
+import"./chunk-F547QZ4V.js";
