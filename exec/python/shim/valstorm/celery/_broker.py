@@ -15,6 +15,11 @@ from valstorm.client._request import Record, Request
 
 OPTIONS = ("priority_order", "enqueue_timeout", "fingerprint", "ca_file", "allow_unencrypted")
 
+OTHER_BROKER = (
+    "broker_url: it does not name Belfry, so delay(), retries and chains send their tasks to another broker, "
+    "where Belfry does not run them; set it to belfry://HOST:PORT"
+)
+
 _URL_OPTIONS = ("fingerprint", "ca_file")
 _PORT = 8420
 
@@ -79,6 +84,15 @@ class Broker:
             if error.code == "unauthorized":
                 error.message += "; a broker URL takes the token as in belfrys://:TOKEN@HOST:PORT"
             raise
+
+
+def broker_of(app: Any) -> Broker | None:
+    """Returns None if a Celery application has another broker."""
+    try:
+        broker = app.connection_for_write().transport.broker
+    except (ImportError, AttributeError):  # also how kombu fails without the client library of another broker
+        return None
+    return broker if isinstance(broker, Broker) else None
 
 
 def _parse(text: str | None) -> SplitResult:

@@ -8,9 +8,10 @@ from __future__ import annotations
 from typing import Any, Callable
 
 from celery import Task
+from celery.exceptions import ImproperlyConfigured
 
 from valstorm._run import run
-from valstorm.celery._broker import Broker
+from valstorm.celery._broker import OTHER_BROKER, broker_of
 from valstorm.celery._item import NAME_LENGTH_MAX
 from valstorm.celery._message import ARGUMENTS_ONLY, data_of_call, name_of
 from valstorm.client._request import Record, Request
@@ -48,8 +49,11 @@ def serializer_of(app: Any, signature: Record) -> str:
 
 def create(app: Any, parts: Record, serializer: str, properties: Record, name: str, **fields: Any) -> Record:
     """Stores an item of the task, and returns it."""
+    broker = broker_of(app)
+    if broker is None:
+        raise ImproperlyConfigured(OTHER_BROKER)
+
     task = app.tasks[_name_in(app)]
-    broker: Broker = app.connection_for_write().transport.broker
     data = data_of_call(task, [], parts, properties=properties, serializer=serializer, broker=broker)
 
     item = {"function": task.name, "name": name[:NAME_LENGTH_MAX], "after": "0s", "data": data, **fields}

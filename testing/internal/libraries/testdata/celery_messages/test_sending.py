@@ -11,11 +11,12 @@ from unittest import mock
 
 import kombu
 from celery import Celery
+from celery.exceptions import ImproperlyConfigured
 from kombu.common import Broadcast
 from kombu.exceptions import OperationalError
 from kombu.utils import json as kombu_json
 from valstorm._frameworks import load
-from valstorm.celery import _transport
+from valstorm.celery import _stand_in, _transport
 from valstorm.client import BelfryError
 
 import shop
@@ -186,6 +187,13 @@ class Refusals(unittest.TestCase):
         with mock.patch.dict(os.environ, CELERY_BROKER_URL="memory://"):
             warnings = load("shop:other").describe()["warnings"]
         self.assertIn("does not name Belfry", warnings[0])
+
+    def test_an_unsent_part_of_a_canvas_names_the_other_broker_as_the_cause(self):
+        app = other_app()
+        _stand_in.register(app)
+        with mock.patch.dict(os.environ, CELERY_BROKER_URL="memory://"):
+            with self.assertRaisesRegex(ImproperlyConfigured, "does not name Belfry.*belfry://HOST:PORT"):
+                _stand_in.create(app, {"successor": {}}, "json", {}, "next")
 
 
 class LosesFirstResponse(BaseHTTPRequestHandler):
