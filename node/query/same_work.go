@@ -23,6 +23,7 @@ type works struct {
 	// ledgerOf returns nil if history has nothing of a trigger, or if the query is out of time.
 	ledgerOf     func(trigger string) *ledger.Ledger
 	hasBackfills map[string]bool // by trigger
+	ownBatch     uint64          // see ledger.Ledger.OwnBatch
 }
 
 // lazyWorks costs nothing in the queries that ask about no work.
@@ -103,7 +104,9 @@ func (w *works) doubts(job *projection.Job, keepSteps bool, schedules []*project
 
 	row := w.of(job.Entry()).Beside(job.RunID())
 	if trigger, _ := work.DueTime(row.ID); trigger != "" && w.ledgerOf(trigger) != nil {
-		return w.ledgerOf(trigger).Doubts(row, kept)
+		l := w.ledgerOf(trigger)
+		l.OwnBatch = w.ownBatch
+		return l.Doubts(row, kept)
 	}
 
 	doubts := w.Doubts(row, kept)

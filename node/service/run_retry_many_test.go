@@ -384,6 +384,35 @@ func TestRetryManyCountsBeyondTheMemoryOfItsID(t *testing.T) {
 	})
 }
 
+// The rerun of an item may stand for a due time of its function's schedule, but not in the change that reruns both.
+func TestRetryManyDoesNotDoubtItsOwnReruns(t *testing.T) {
+	withScheduledTask(t, func(r *byHand, _ string) {
+		r.completes("null")
+
+		for range retryChunk {
+			r.testCluster.end(r.must("a", "item.create", "", `{"name":"a","after":"0s","function":"mail"}`), command.EndedFailed)
+		}
+
+		time.Sleep(time.Second)
+		r.tell(`trigger.backfill {"id":"t","from":"2000-01-01","repeat":true} => {"count":2}`)
+		for range 2 {
+			shortPause()
+
+			var run string
+			r.look(func(st *projection.State) {
+				for t := range st.Triggers {
+					run = t.Backfill.Run
+				}
+			})
+			r.testCluster.end(run, command.EndedFailed)
+		}
+
+		r.tellAll(fmt.Sprintf(`
+			run.retry_many {"function":"mail","dry_run":true} => {"matched":%[1]d,"doubts":null}
+			run.retry_many {"function":"mail"} => {"retried":%[1]d,"doubts":null}`, retryChunk+1))
+	})
+}
+
 // slowFailures starts a node with failed runs whose reruns with keep_steps each wait for one read of the log.
 func slowFailures(t *testing.T, failures int, read time.Duration) (c *testCluster, runs []string) {
 	c = newTestCluster(t)

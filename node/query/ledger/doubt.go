@@ -99,7 +99,7 @@ func (l *Ledger) searchManual(since, firstDue eventlog.Time) *manualSearch {
 	}
 
 	add := func(e *projection.Entry) {
-		run := l.effectiveRun(l.store.Work(e))
+		run := l.effectiveRun(l.store.Work(e).Without(l.isOwnRerun))
 		if run.ID == "" || assigned[run.ID] || l.begins.Ended(&e.Job) {
 			return
 		}
@@ -120,6 +120,15 @@ func (l *Ledger) searchManual(since, firstDue eventlog.Time) *manualSearch {
 		l.visitDirect(projection.Range{Order: projection.ItemsByCreation, Scope: projection.OfTarget(l.current.Target()), From: from}, add)
 	}
 	return search
+}
+
+func (l *Ledger) isOwnRerun(run work.Run) bool {
+	if l.OwnBatch == 0 || run.RetryOf == "" {
+		return false
+	}
+
+	job := l.runs.Get(run.ID)
+	return job != nil && job.Batch == l.OwnBatch
 }
 
 // directRunsMax bounds the search among the runs and the items of a function. With more, programs start them and not people.

@@ -13,6 +13,9 @@ import (
 
 // Ledger is that of one trigger, through all its lives. It is valid as long as its snapshot, for one goroutine.
 type Ledger struct {
+	// OwnBatch is that of the bulk rerun which asks, or 0. Its reruns raise no doubts about its further ones.
+	OwnBatch uint64
+
 	store   *projection.Snapshot
 	zones   command.Zones
 	now     eventlog.Time
