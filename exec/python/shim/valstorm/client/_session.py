@@ -135,26 +135,31 @@ class Session:
         began = monotonic()
         end = min(end, began + min(self.settings.retry_for + request.wait, REPEAT_MAX))
         pause, unknown = PAUSE_FIRST, False
+        latest = inf  # for a try that has waited for its turn
         while True:
             node = self.node
             try:
                 if request.wait:
                     return await self._try(node, request)
                 async with self.network.turn(request.deadline):
-                    return await self._try(node, request, end if unknown else inf)
+                    return await self._try(node, request, latest)
             except BelfryError as error:
                 code, message, field = error.code, error.message, error.field
             except TimeoutError:  # of the turn
                 code = "unavailable"
                 message = "too many requests wait for %s" % node.url
                 field = ""
-            if code == "resolving" and monotonic() < began + RESOLVING_MAX:  # Belfry works on it, so that is no failure
+
+            unknown = unknown or code == "timeout"
+            is_partly_done = (code, field) == ("timeout", "open") and monotonic() < began + REPEAT_MAX
+            if is_partly_done or code == "resolving" and monotonic() < began + RESOLVING_MAX:  # that is no failure
                 end = min(monotonic() + self.settings.retry_for, began + REPEAT_MAX)
+                latest = began + REPEAT_MAX if unknown else inf
                 await self.network.sleep(PAUSE_FIRST)
                 continue
             if code not in ("timeout", "unavailable"):
                 break
-            unknown = unknown or code == "timeout"
+            latest = end if unknown else inf
             nodes = self.settings.nodes
             if self.node is node:
                 self.node = nodes[(nodes.index(node) + 1) % len(nodes)]
