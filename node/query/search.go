@@ -14,10 +14,12 @@ import (
 const pendingMax = 4
 
 const (
-	// firstSearchTime ends the first request of a search, so that its results show at once, and each key costs little.
+	// firstSearchTime ends the first request of a search for a text, so that its results show at once, and each key costs little.
 	firstSearchTime = 40 * time.Millisecond
 	// searchTime ends each further request. A search that its user has left costs the node no more than that.
 	searchTime = 200 * time.Millisecond
+	// whereTime ends a list or a count with where on a slow disk. It is longer, since many programs read only the first page.
+	whereTime = time.Second
 )
 
 // search reads whole jobs for one request, and selects them by their data or by a text.
@@ -72,11 +74,7 @@ func (s *search) hits(ctx context.Context, v *snapshot, of ordered) iter.Seq[hit
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 
-		end := time.Now().Add(searchTime)
-		if s.isFirst {
-			end = time.Now().Add(firstSearchTime)
-		}
-
+		end := time.Now().Add(s.timeMax())
 		atBound := false
 		var queue []pendingHit
 
@@ -111,6 +109,16 @@ func (s *search) hits(ctx context.Context, v *snapshot, of ordered) iter.Seq[hit
 		}
 		s.stopped = atBound // only now, since the next page begins after last
 	}
+}
+
+func (s *search) timeMax() time.Duration {
+	switch {
+	case s.text == nil && s.named == nil:
+		return whereTime
+	case s.isFirst:
+		return firstSearchTime
+	}
+	return searchTime
 }
 
 func (s *search) readsRows() bool { return len(s.where) > 0 || s.text != nil }
