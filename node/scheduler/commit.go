@@ -24,6 +24,8 @@ type commit struct {
 	// it; any goroutine sets that.
 	urgent  bool
 	awaited atomic.Bool
+	// retained counts the results that may wait longer: see attempts.mayLinger.
+	retained int
 
 	events  []eventlog.Event
 	encoded []eventlog.Encoded
@@ -76,6 +78,14 @@ func (c *commit) add(e *eventlog.Event, encoded eventlog.Encoded, before uint64)
 	}
 	c.padding += eventlog.Padding(e)
 	c.size += encoded.Size() + eventlog.Padding(e)
+}
+
+// resultsWait is how long a commit with only results waits for the next claim or request, to save an fsync.
+func (c *commit) resultsWait() time.Duration {
+	if c.retained == len(c.events) {
+		return retainedResultsMax
+	}
+	return resultsMax
 }
 
 // body is the commit as it is stored.

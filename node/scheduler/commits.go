@@ -109,7 +109,7 @@ func (c *commits) gathersUntil() time.Time {
 	case first != c.filling, len(first.claimed) > 0, c.draining:
 		return time.Time{}
 	case !first.urgent && first.requests == 0 && !first.awaited.Load():
-		return first.begun.Add(resultsMax)
+		return first.begun.Add(first.resultsWait())
 	case first.requests < c.answered:
 		return c.waitUntil
 	}

@@ -232,6 +232,9 @@ const (
 	// resultsMax is how long a commit gathers results for which no caller waits. With 500 runs a second or more, they join the
 	// next claim and need no commit of their own.
 	resultsMax = 5 * time.Millisecond
+	// retainedResultsMax replaces resultsMax if a crash of this process would lose none of the results. It serves from 10 runs
+	// a second.
+	retainedResultsMax = 100 * time.Millisecond
 	// appendBackoffMax bounds the pause between two tries of an append: it may come on top of the
 	// election of a leader.
 	appendBackoffMax = 250 * time.Millisecond

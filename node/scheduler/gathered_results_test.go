@@ -57,7 +57,7 @@ func TestResultsAreStoredTogether(t *testing.T) {
 // A caller that waits for the end of a run gets the result at once.
 func TestAWaitedResultIsStoredAtOnce(t *testing.T) {
 	withScheduler(t, func(t *testing.T, h *harness) {
-		e := h.startExecutor("local", "i1", 1, succeed(time.Second))
+		e := h.startExecutor("other", "i1", 1, succeed(time.Second))
 		defer e.kill()
 		h.createFunction("f", "code")
 		due := time.Now().Add(time.Second)
@@ -67,4 +67,26 @@ func TestAWaitedResultIsStoredAtOnce(t *testing.T) {
 			t.Errorf("the caller gets the result %s after the end of the run", late)
 		}
 	})
+}
+
+// A crash of the node must not lose the results of its own executors, which die with it.
+func TestOnlyTheResultOfAnotherProcessWaitsForTheNextClaim(t *testing.T) {
+	for name, want := range map[string]time.Duration{"local": 5 * time.Millisecond, "other": 100 * time.Millisecond} {
+		t.Run(name, func(t *testing.T) {
+			withRareCheckpoints(t, func(t *testing.T, h *harness) {
+				defer h.startExecutor(name, "i1", 1, succeed(time.Second)).kill()
+				h.createFunction("f", "code")
+				h.do(h.newItem("0000000000000001", "f", time.Second))
+
+				time.Sleep(2*time.Second + want - time.Microsecond)
+				before := h.LastSeq()
+
+				time.Sleep(2 * time.Microsecond)
+				if stored := h.LastSeq() - before; stored != 1 {
+					t.Errorf("%d commits were stored %s after the end of the run, want its result", stored, want)
+				}
+				h.judge()
+			})
+		})
+	}
 }
