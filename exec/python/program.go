@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	measure "github.com/belfryhq/belfry/exec/sys/machine"
 )
 
 const install = "install Python 3.9 or later or name one with --python"
@@ -112,7 +114,7 @@ func startParent(ctx context.Context, cmd *exec.Cmd, startMax time.Duration) (*p
 		cmd: cmd, conn: conn, workers: map[uint64]*process{},
 		started: make(chan appStarted, 1), ended: make(chan struct{}), over: make(chan struct{}),
 	}
-	err = p.cmd.Start()
+	err = measure.StartExact(p.cmd)
 	_ = childEnd.Close() // so that we see when the parent closes its end
 	if err != nil {
 		_ = conn.Close()

@@ -38,11 +38,11 @@ const (
 	defaultMemory = 48 << 20
 	// memTablesMax is how many tables share that memory, and may wait for the disk before Save does. One table becomes one
 	// file. A start after a crash folds about as much again.
-	memTablesMax = 6
+	memTablesMax = 12
 	// blockBytes is how much is read and checked at once: about 40 jobs, or 100 index rows.
 	blockBytes = 16 << 10
 	// roomBytes is how much free space ends the wait on a full disk, and roomEvery how often the store looks.
-	roomBytes = defaultMemory / memTablesMax
+	roomBytes = 8 << 20
 	roomEvery = time.Second
 )
 

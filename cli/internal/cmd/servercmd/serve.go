@@ -17,6 +17,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/kit/input"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/python"
+	"github.com/belfryhq/belfry/exec/sys/machine"
 	"github.com/belfryhq/belfry/node/server"
 )
 
@@ -49,12 +50,15 @@ func runNode(ctx context.Context, out io.Writer, cfg server.Config, hangups <-ch
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go releaseMemory(ctx)
+	fitCollector(ctx)
 	return serve(ctx, out, cfg.Logger, n, StopTimeout+cfg.Grace, hangups, systemd)
 }
 
 // serve runs a server until ctx ends or it stops by itself. It prints "ready …" when the
 // server is ready. timeout bounds a clean stop.
 func serve(ctx context.Context, out io.Writer, log *slog.Logger, n program, timeout time.Duration, hangups <-chan os.Signal, systemd *notifier) error {
+	machine.RelaxTimers()
+
 	reloading, stopReloading := context.WithCancel(ctx)
 	defer stopReloading()
 	go reloadOn(reloading, hangups, n)
