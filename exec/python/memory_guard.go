@@ -26,8 +26,9 @@ const (
 	harmlessGrowthBytes = 8 << 20
 	// fillersMax is how many processes the guard expects to fill memory at full speed. More would cost too many looks.
 	fillersMax = 4
-	// guardLookMin bounds the pause between two looks at the free memory.
+	// guardLookMin and guardLookMax bound the pause between two looks at the free memory.
 	guardLookMin = 5 * time.Millisecond
+	guardLookMax = 2 * time.Second
 )
 
 // memoryGuard stops the largest run before the machine or the cgroup runs out of memory. The kernel would kill a single
@@ -114,7 +115,7 @@ func (g *memoryGuard) watch() {
 		g.look(memory)
 
 		untilHalf := milliseconds(memory.Headroom / 2 / bytesPerMS)
-		if within(min(max(untilHalf, guardLookMin), lookMax), g.closed) {
+		if within(min(max(untilHalf, guardLookMin), guardLookMax), g.closed) {
 			return
 		}
 	}

@@ -37,3 +37,13 @@ func Sleep(ctx context.Context, d time.Duration) bool {
 		return ctx.Err() == nil
 	}
 }
+
+// tickOffset keeps the moments of Tick away from full seconds, at which schedules are due.
+const tickOffset = 130 * time.Millisecond
+
+// Tick is Sleep for periodic checks. It waits for the next multiple of every on one grid, so that the checks of an idle node
+// share their wake-ups. The first wait may be shorter than every.
+func Tick(ctx context.Context, every time.Duration) bool {
+	onGrid := time.Duration(time.Now().UnixNano()) - tickOffset
+	return Sleep(ctx, every-onGrid%every)
+}

@@ -74,7 +74,7 @@ func (n *Node) writeLocalAccess() {
 		return
 	}
 	n.life.Go(func(ctx context.Context) {
-		for clock.Sleep(ctx, n.cfg.Idle) {
+		for clock.Tick(ctx, n.cfg.Idle) {
 			if now := n.localAccess(); now != written { // the certificate was renewed
 				written = now
 				n.storeLocalAccess(now)

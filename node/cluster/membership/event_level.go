@@ -43,7 +43,7 @@ func (c *Cluster) EventLevel() (level int, old []string) {
 
 // watchReleases finds the old members during an upgrade. As the leader, it raises the level of events to what all members read.
 func (c *Cluster) watchReleases(ctx context.Context) {
-	for clock.Sleep(ctx, registerPause) {
+	for clock.Tick(ctx, registerPause) {
 		level, _ := c.EventLevel()
 		lowest, old := c.findOld(ctx, level)
 		c.old.Store(old)

@@ -71,7 +71,7 @@ func (r *registration) awaitAdmission(ctx context.Context) (leaderless bool, err
 func (r *registration) keep(ctx context.Context) {
 	var since time.Time // since when this node hears no leader, and the others have one or not
 	others, reported := false, false
-	for clock.Sleep(ctx, registerPause) {
+	for clock.Tick(ctx, registerPause) {
 		leader, _ := r.raft.leader()
 		if leader != "" && reported {
 			r.cfg.Waits("")

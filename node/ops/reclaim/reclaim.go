@@ -85,7 +85,7 @@ func New(cfg Config) *Reclaimer {
 // Run works until ctx ends.
 func (r *Reclaimer) Run(ctx context.Context) {
 	quiet := time.Now()
-	for clock.Sleep(ctx, r.cfg.Every) {
+	for clock.Tick(ctx, r.cfg.Every) {
 		if err := r.runOnce(ctx); err == nil {
 			quiet = time.Now()
 		} else if ctx.Err() == nil && time.Since(quiet) > warnAfter {
