@@ -102,7 +102,7 @@ func (w *workload) scaleIsDue(now time.Time) bool {
 	return now.Sub(w.scaler.scaled) >= scaleEvery
 }
 
-// idleHeartbeats is after how many heartbeats an idle executor measures its machine, which reads a dozen files.
+// idleHeartbeats is how many heartbeats pass before an idle executor measures its machine, which reads a dozen files.
 const idleHeartbeats = 5
 
 // isIdle says that no run is here, and that no slot is left to withdraw. The caller holds the lock.
@@ -134,8 +134,8 @@ func (w *workload) scale(r reading, now time.Time) {
 	}
 }
 
-// standby is the offer of standby slots. It is 0 while long runs fill the slots, since no commit is why others wait then. The
-// caller holds the lock.
+// standby is the offer of standby slots. It is 0 while long runs fill the slots, since other runs then wait for those
+// runs, and not for a commit. The caller holds the lock.
 func (w *workload) standby(now time.Time) int {
 	if long, _ := w.occupancy.long(now); long >= w.occupancy.base {
 		return 0

@@ -199,7 +199,7 @@ func (d *deploy) assumptions(changes []*Change) (assumed []api.Assumed) {
 
 	isPruned := func(id string) bool { return own[id] != nil && own[id].Action == Delete }
 
-	// Most parts of a large deploy prune no target. Each would else read the references of all other changes.
+	// Most parts of a large deploy prune no target. Each would otherwise read the references of all other changes.
 	prunesTarget := slices.ContainsFunc(changes, func(c *Change) bool { return c.stage() == stageLast })
 
 	for _, c := range d.all {

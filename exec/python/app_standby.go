@@ -71,7 +71,7 @@ func (s *appWorkers) retireStandby() {
 	}
 }
 
-// awaitStandby has a worker started for a run, until done is called. It starts in the background, since a busy worker mostly
+// awaitStandby asks for a worker for a run, until done is called. The worker starts in the background, since a busy worker mostly
 // becomes idle sooner, and a crash would fail the run that waits.
 func (s *appWorkers) awaitStandby() (done func()) {
 	s.mu.Lock()

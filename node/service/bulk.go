@@ -76,7 +76,7 @@ type bulkChange interface {
 }
 
 // carryOut changes what matches, until the time is over. It counts the events with the request's id, so a duplicate
-// continues, and responds with the total. What somebody else changes at the same moment is left for the next request.
+// continues, and responds with the total. What another request changes at the same moment is left for the next request.
 func (b *bulk) carryOut(ctx context.Context, of bulkChange) (matched, changed int, _ error) {
 	if err := b.tally.update(ctx, b.changer, b.r); err != nil {
 		return 0, 0, err
