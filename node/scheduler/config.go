@@ -48,6 +48,9 @@ type Config struct {
 	// Acknowledged is called with each sequence that the log has acknowledged, before the scheduler
 	// acts on it. It is called from several goroutines, and must be fast. It may be nil.
 	Acknowledged func(seq uint64)
+	// LastAcknowledged is the last sequence that the former process of a single node has passed to Acknowledged. That process
+	// has sent no run of a later commit. Defaults to 0: unknown.
+	LastAcknowledged uint64
 	// Feed is called with each commit that this node has stored. It is called from several goroutines and
 	// must not block. It may keep the events and their JSON, which are read-only. It may be nil.
 	Feed func(seq uint64, events []eventlog.Event, body []byte)

@@ -48,12 +48,13 @@ type harness struct {
 	// hidesExecutors is what Config.MayHideExecutors says.
 	hidesExecutors atomic.Bool
 	// saveRows is small, so that rows leave memory all the time.
-	saveRows   int
-	auditEvery uint64
-	logger     *slog.Logger
-	eventLevel func() (int, []string) // nil outside of an upgrade
-	zones      command.Zones          // of the next process; nil for the database of the machine
-	roster     []byte                 // what the last process has saved
+	saveRows         int
+	auditEvery       uint64
+	logger           *slog.Logger
+	eventLevel       func() (int, []string) // nil outside of an upgrade
+	zones            command.Zones          // of the next process; nil for the database of the machine
+	roster           []byte                 // what the last process has saved
+	lastAcknowledged uint64                 // see scheduler.Config
 }
 
 func newHarness(t *testing.T, faults memlog.Faults) *harness {
@@ -103,6 +104,7 @@ func (h *harness) bootOn(log eventlog.Log) *scheduler.Scheduler {
 		Clock: h.clock, Zones: h.zones,
 		Logger: h.logger, EventLevel: h.eventLevel, Purge: h.log.Purge, Isolated: h.isolated.Load, LoadsApp: h.loadsApp.Load,
 		MayHideExecutors: func(context.Context) bool { return h.hidesExecutors.Load() },
+		LastAcknowledged: h.lastAcknowledged,
 		Roster:           h.roster, SaveRoster: h.saveRoster,
 		SecretsKey: &secretkey.Ring{Path: filepath.Join(h.t.TempDir(), secretkey.File)},
 	})

@@ -52,6 +52,7 @@ func (n *Node) startScheduler(ctx context.Context, stream membership.Stream) (er
 		}
 		n.onStop(acked.Close)
 		cfg.Acknowledged = acked.Raise
+		cfg.LastAcknowledged = acked.Exact
 	} else {
 		cfg.EventLevel, cfg.Doubt = n.members.EventLevel, n.doubt
 		cfg.Isolated = n.isolation.Isolated

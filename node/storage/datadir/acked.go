@@ -15,13 +15,20 @@ import (
 	"github.com/belfryhq/belfry/node/cluster/membership"
 )
 
+// bootIDFile has a text that changes when the machine restarts.
+const bootIDFile = "/proc/sys/kernel/random/boot_id"
+
 // AckedSeq is a file with the last sequence of the event stream that a single node has acknowledged.
 // If the newest event is incomplete, AckedSeq shows whether it was acknowledged, and so lost. After
 // kill -9 the sequence is exact, because the kernel still writes the file. After a power cut it may
-// be some seconds old. It is safe for concurrent use.
+// be some seconds old. A second line names the boot of the machine, which tells these cases apart. It is safe for concurrent use.
 type AckedSeq struct {
+	// Exact is the sequence at which the last process has ended. It is 0 if the machine has restarted since, or does not tell.
+	Exact uint64
+
 	log  *slog.Logger
 	file *os.File
+	boot string
 
 	mu  sync.Mutex
 	seq uint64 // in the file
@@ -30,7 +37,7 @@ type AckedSeq struct {
 // OpenAckedSeq opens the file, or creates it.
 func (d *Dir) OpenAckedSeq(log *slog.Logger) (*AckedSeq, error) {
 	path := d.Join(ackedFile)
-	seq, err := readAckedSeq(path)
+	seq, writtenIn, err := readAckedSeq(path)
 	if err != nil {
 		return nil, err
 	}
@@ -38,13 +45,19 @@ func (d *Dir) OpenAckedSeq(log *slog.Logger) (*AckedSeq, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s is not writable (%w): %s", path, cause(err), remedy(err, d.Path, "--data"))
 	}
-	return &AckedSeq{log: log, file: file, seq: seq}, nil
+
+	boot, _ := os.ReadFile(bootIDFile) // only Linux has it
+	acked := &AckedSeq{log: log, file: file, boot: string(boot), seq: seq}
+	if acked.boot != "" && acked.boot == writtenIn {
+		acked.Exact = seq
+	}
+	return acked, nil
 }
 
 // ackedSeq returns the last acknowledged sequence that any file of the directory has, or 0.
 func (d *Dir) ackedSeq(stream membership.Stream) (uint64, error) {
 	path := d.Join(ackedFile)
-	seq, err := readAckedSeq(path)
+	seq, _, err := readAckedSeq(path)
 	if err != nil {
 		return 0, Explain(&blocks.Fault{File: path, Err: cause(err)}, d.Path)
 	}
@@ -65,7 +78,8 @@ func (a *AckedSeq) Raise(seq uint64) {
 	if seq <= a.seq {
 		return
 	}
-	if _, err := a.file.WriteAt([]byte(ackedText(seq)), 0); err != nil {
+	if _, err := a.file.WriteAt([]byte(ackedText(seq)+a.boot), 0); err != nil {
+		_ = a.file.Truncate(int64(len(ackedText(seq)))) // the old sequence is no longer exact
 		a.log.Warn("the last acknowledged sequence cannot be stored, so damage to the newest events may go unnoticed", "file", ackedFile, "error", err)
 		return
 	}
@@ -75,7 +89,7 @@ func (a *AckedSeq) Raise(seq uint64) {
 // Close closes the file.
 func (a *AckedSeq) Close() { _ = a.file.Close() } // the kernel has the content already
 
-// ackedText returns the file's content. It always has the same length, so that one write replaces all
+// ackedText returns the file's first line. It always has the same length, so that one write replaces all
 // of the old content.
 func ackedText(seq uint64) string {
 	digits := fmt.Sprintf("%020d", seq)
@@ -83,17 +97,21 @@ func ackedText(seq uint64) string {
 }
 
 // readAckedSeq returns 0 if the file is missing or damaged: see Dir.ackedSeq for other sources.
-func readAckedSeq(path string) (uint64, error) {
+func readAckedSeq(path string) (seq uint64, boot string, err error) {
 	content, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return 0, nil
+		return 0, "", nil
 	}
 	if err != nil {
-		return 0, err
+		return 0, "", err
 	}
+
 	digits, _, _ := strings.Cut(string(content), " ")
-	if seq, err := strconv.ParseUint(digits, 10, 64); err == nil && string(content) == ackedText(seq) {
-		return seq, nil
+	seq, _ = strconv.ParseUint(digits, 10, 64) // the checksum covers it
+
+	boot, isWhole := strings.CutPrefix(string(content), ackedText(seq))
+	if !isWhole {
+		return 0, "", nil
 	}
-	return 0, nil
+	return seq, boot, nil
 }
