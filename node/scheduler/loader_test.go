@@ -249,7 +249,9 @@ func TestReadsAndRunsOutlastAFailedRead(t *testing.T) {
 		"all jobs run": func(t *testing.T, h *harness) {
 			e := h.startExecutor("local", "i1", 8, succeed(time.Millisecond))
 			defer e.kill()
-			if time.Sleep(time.Hour + time.Second); len(e.runs()) != 300 {
+
+			time.Sleep(time.Hour + 5*time.Second) // a read may fail after the first claims, whose reports are then repeated
+			if len(e.runs()) != 300 {
 				t.Errorf("%d runs have started, want 300", len(e.runs()))
 			}
 		},
