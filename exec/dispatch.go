@@ -93,22 +93,10 @@ func (w *workload) scaleIsDue(now time.Time) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	if w.isIdle() {
-		return now.Sub(w.measured) >= idleHeartbeats*w.cfg.HeartbeatEvery
-	}
 	if !w.occupancy.automatic {
 		return now.Sub(w.measured) >= w.cfg.HeartbeatEvery
 	}
 	return now.Sub(w.scaler.scaled) >= scaleEvery
-}
-
-// idleHeartbeats is how many heartbeats pass before an idle executor measures its machine, which reads a dozen files.
-const idleHeartbeats = 5
-
-// isIdle says that no run is here, and that no slot is left to withdraw. The caller holds the lock.
-func (w *workload) isIdle() bool {
-	offer := w.scaler.offer
-	return w.attempts.running == 0 && w.attempts.head() == nil && offer.Common == offer.Base && offer.Spare == 0
 }
 
 // scale adds or withdraws automatic slots and async workers, and tells the leader.
