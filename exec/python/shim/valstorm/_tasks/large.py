@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import functools
 from typing import Any
 
 from valstorm import _confidential
@@ -17,6 +18,11 @@ from valstorm.client._item import item_request
 from valstorm.client._request import Record, Request
 from valstorm.client._session import Session
 
+# Each sender gives only the options that it has.
+_request = functools.partial(
+    item_request, after=None, at=None, key=None, again=None, user=None, priority=None, request_id=None
+)
+
 
 def request_of(
     function: str, data: Record, client: clients.AnyClient | None = None, transaction: object = None, **options: Any
@@ -24,7 +30,7 @@ def request_of(
     """Like `item_request`. Large values become files, except for an outbox: that must work without Belfry."""
     if request := _request_if_small(function, data, transaction, options):
         return request
-    return item_request(function, _finish(_with_references(clients.blocking(client), function, data)), **options)
+    return _request(function, _finish(_with_references(clients.blocking(client), function, data)), **options)
 
 
 async def arequest_of(
@@ -32,7 +38,7 @@ async def arequest_of(
 ) -> Request:
     if request := _request_if_small(function, data, transaction, options):
         return request
-    return item_request(function, await _with_references(clients.awaitable(client), function, data), **options)
+    return _request(function, await _with_references(clients.awaitable(client), function, data), **options)
 
 
 def scheduled_data(function: str, data: Record) -> Record:
@@ -63,7 +69,7 @@ def _fits(data: Record) -> bool:
 
 def _request_if_small(function: str, data: Record, transaction: object, options: Record) -> Request | None:
     try:
-        return item_request(function, data, **options)
+        return _request(function, data, **options)
     except BelfryError as error:
         if error.code != "too_large" or transaction is not None:
             raise

@@ -15,8 +15,9 @@ DEPTH_MAX = 100  # of data; the node has the same limit
 
 
 def item_request(
-    function: str, data: object, *, after: str | float | timedelta | None = None, at: datetime | str | None = None,
-    key: str | None = None, again: str | None = None, user: str | None = None, **others: object,
+    function: str, data: object, *, after: str | float | timedelta | None, at: datetime | str | None,
+    key: str | None, again: str | None, user: str | None, priority: int | None, request_id: str | None,
+    **others: object,
 ) -> Request:
     """Takes the options of Client.schedule, and other fields of item.create. None is absent.
 
@@ -33,7 +34,7 @@ def item_request(
 
     fields = {
         "function": function, "data": data, "after": delay, "run_date_time": at, "key": key, "again": again,
-        "running_user": user, **others,
+        "running_user": user, "priority": priority, "request_id": request_id, **others,
     }
     given = {name: value for name, value in fields.items() if value is not None}
     request = Request("item.create", {"name": function, **given})
