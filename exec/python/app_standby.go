@@ -6,12 +6,8 @@ import (
 	"time"
 )
 
-const (
-	// standbyEach is how many standby workers a slot may have. They cover commits that take three times as long as a task.
-	standbyEach = 3
-	// standbyMax bounds them on large machines, since each may have a connection to a database.
-	standbyMax = 12
-)
+// standbyMax bounds the standby workers of a large machine. Each may have a connection to a database, so a slot has only one.
+const standbyMax = 12
 
 // standby has the state of the workers beyond an application's slots: see wire.Heartbeat.Standby.
 type standby struct {
@@ -30,7 +26,7 @@ func standbyFor(slots int) int {
 	if slots == 1 {
 		return 0
 	}
-	return min(standbyEach*slots, standbyMax)
+	return min(slots, standbyMax)
 }
 
 // standbyOffer leaves out the workers that start, since runs would wait for them.
