@@ -234,8 +234,10 @@ func (o *outage) measure(name string, bound time.Duration, read func()) {
 
 	median := medianOfRounds(took)
 	o.b.ReportMetric(median.Seconds(), fmt.Sprintf("%s-%d-s", name, o.runs))
+	o.b.Logf("%s: %v among %d runs", name, median, o.runs) // a failed benchmark prints no metrics
+
 	if bound != 0 && median > bound {
-		o.b.Logf("OVER THE BOUND: %s takes %v among %d runs, want at most %v", name, median, o.runs, bound)
+		o.b.Errorf("%s takes %v among %d runs, want at most %v", name, median, o.runs, bound)
 	}
 }
 
