@@ -10,6 +10,6 @@ func TestCeleryMessagesRunAsOnCelery(t *testing.T) {
 		a.start("--slots", "1", "--pool", "*")
 		a.apply()
 
-		a.python(`import unittest; unittest.main(None, argv=["cases", "test_sending", "test_running", "test_large", "test_batches", "test_soft_limit", "test_confidential"])`)
+		a.python(`import unittest; unittest.main(None, argv=["cases", "test_sending", "test_running", "test_large", "test_batches", "test_soft_limit", "test_confidential", "test_repr"])`)
 	})
 }

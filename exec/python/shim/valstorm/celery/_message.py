@@ -28,7 +28,6 @@ from functools import lru_cache
 from itertools import takewhile
 from typing import Any
 
-from celery.utils.saferepr import saferepr
 from kombu import compression, serialization
 from kombu.utils import json as kombu_json
 from kombu.utils.encoding import ensure_bytes
@@ -37,6 +36,7 @@ from valstorm._json import DATA, compact, decode_own
 from valstorm._parameters import read_signature
 from valstorm.celery import _large
 from valstorm.celery._broker import Broker
+from valstorm.celery._repr import repr_of
 from valstorm.celery._task_id import uuid_of
 from valstorm.client import _upload
 from valstorm.client._error import BelfryError
@@ -133,8 +133,8 @@ def request_of(app: Any, name: str, data: Record, run_id: str) -> Record:
     request.update(_NO_CANVAS, args=args, kwargs=kwargs, **canvas or {})
 
     if "argsrepr" not in request:
-        request["argsrepr"] = saferepr(tuple(args), app.amqp.argsrepr_maxsize)
-        request["kwargsrepr"] = saferepr(kwargs, app.amqp.kwargsrepr_maxsize) if kwargs else "{}"
+        request["argsrepr"] = repr_of(tuple(args), app.amqp.argsrepr_maxsize)
+        request["kwargsrepr"] = repr_of(kwargs, app.amqp.kwargsrepr_maxsize) if kwargs else "{}"
 
     envelope = data.get(ENVELOPE, {})
     if "id" not in envelope and name in app.tasks:  # add what apply_async would have sent

@@ -6,9 +6,9 @@ from contextvars import ContextVar
 from typing import Any
 
 from celery import _state, signals
-from celery.utils.saferepr import saferepr
 
 from valstorm.celery._message import HIDDEN, REPRS
+from valstorm.celery._repr import repr_of
 from valstorm.client._request import Record
 
 # The headers of the message that is being published, and its body before serialization.
@@ -65,4 +65,4 @@ def with_hidden_marked(app: Any, message: Record) -> Record:
 
 def _has_default_reprs(amqp: Any, headers: Record, body: Any) -> bool:
     sizes = (amqp.argsrepr_maxsize, amqp.kwargsrepr_maxsize)
-    return all(not part or headers.get(name) == saferepr(part, size) for name, part, size in zip(REPRS, body, sizes))
+    return all(not part or headers.get(name) == repr_of(part, size) for name, part, size in zip(REPRS, body, sizes))
