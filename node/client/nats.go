@@ -54,6 +54,13 @@ func (t *natsTransport) send(ctx context.Context, q outgoing) (jsontext.Value, e
 }
 
 func (t *natsTransport) request(ctx context.Context, msg *nats.Msg, from string) (*nats.Msg, error) {
+	if shortcut := protocol.ShortcutOf(ctx); shortcut != nil {
+		reply, err := shortcut(ctx, from, msg)
+		if reply != nil || err != nil {
+			return reply, err
+		}
+	}
+
 	if from == "" {
 		return t.nc.RequestMsgWithContext(ctx, msg)
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/micro"
 
-	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/api/protocol"
 	"github.com/belfryhq/belfry/node/command"
@@ -24,49 +23,50 @@ const longBody = budget.LargeBody
 // milliseconds of a processor or of the log, and delays all other requests.
 func largeMax() int { return max(2, runtime.GOMAXPROCS(0)) }
 
-// endpoint gives requests to workers, because micro handles only one at a time.
+// endpoint receives the requests of an operation from NATS.
 func (s *Service) endpoint(name string) micro.Handler {
-	operation := api.OperationOf(name)
-
-	return micro.HandlerFunc(func(m micro.Request) {
-		subject, reply, data := m.Subject(), m.Reply(), m.Data()
-		if !s.mayReply(subject, reply) {
-			return
+	return micro.HandlerFunc(func(r micro.Request) {
+		if s.mayReply(r.Subject(), r.Reply()) {
+			m := &nats.Msg{Subject: r.Subject(), Header: nats.Header(r.Headers()), Data: r.Data()}
+			s.receive(name, m, s.overNATS(r.Subject(), r.Reply()))
 		}
-		id, err := requestID(nats.Header(m.Headers()))
-		if err != nil {
-			s.reply(subject, reply, nil, err)
-			return
-		}
-
-		trace := protocol.ReadTrace(m.Headers())
-		token := m.Headers().Get(protocol.HeaderToken)
-		size := messageSize(nats.Header(m.Headers()), data)
-		waits := mayWait(operation, data)
-		isPage := operation.Has(api.TraitLarge) && !waits
-		c, err := charged(call{
-			caller: callerOf(reply), size: size,
-			do: func() {
-				if !isPage || s.cfg.HasListener == nil || s.cfg.HasListener(reply) { // otherwise the caller is gone
-					s.answer(name, subject, reply, id, token, trace, data)
-				}
-			},
-			refuse: func(stopping bool) { s.refuse(subject, reply, stopping) },
-		}, s.cfg.Budget.Messages, s.long)
-		if err != nil {
-			s.reply(subject, reply, nil, err)
-			return
-		}
-
-		large := c
-		switch {
-		case isPage:
-			c.do = func() { s.takeLarge(s.pages, subject, reply, large) }
-		case len(data) >= longBody && !waits, operation.Has(api.TraitBulk):
-			c.do = func() { s.takeLarge(s.long, subject, reply, large) }
-		}
-		s.callers.take(c)
 	})
+}
+
+// receive gives a request to a worker. It does not block, because micro handles only one at a time.
+func (s *Service) receive(name string, m *nats.Msg, from sender) {
+	id, err := requestID(m.Header)
+	if err != nil {
+		from.respond(nil, err)
+		return
+	}
+
+	operation := api.OperationOf(name)
+	waits := mayWait(operation, m.Data)
+	isPage := operation.Has(api.TraitLarge) && !waits
+
+	c, err := charged(call{
+		caller: from.connection, size: messageSize(m.Header, m.Data),
+		do: func() {
+			if !isPage || !from.isGone() {
+				s.answer(name, id, m, from)
+			}
+		},
+		refuse: func(stopping bool) { from.respond(nil, s.refusal(m.Subject, stopping)) },
+	}, s.cfg.Budget.Messages, s.long)
+	if err != nil {
+		from.respond(nil, err)
+		return
+	}
+
+	large := c
+	switch {
+	case isPage:
+		c.do = func() { s.takeLarge(s.pages, from, large) }
+	case len(m.Data) >= longBody && !waits, operation.Has(api.TraitBulk):
+		c.do = func() { s.takeLarge(s.long, from, large) }
+	}
+	s.callers.take(c)
 }
 
 // mayReply tells whether the reply subject of a request is in its caller's own inbox, where inboxes are private. NATS does not
@@ -86,12 +86,12 @@ func (s *Service) mayReply(subject, reply string) bool {
 
 // takeLarge gives a large call to one of a few workers. If the log does not answer, it fails the
 // call first, so that the call cannot block a worker.
-func (s *Service) takeLarge(few *workers, subject, reply string, c call) {
+func (s *Service) takeLarge(few *workers, from sender, c call) {
 	ctx, cancel := context.WithTimeout(context.Background(), deadline)
 	defer cancel()
 	if err := s.cfg.Scheduler.Read(ctx, func(*projection.State) {}); err != nil {
 		c.memory.Release()
-		s.reply(subject, reply, nil, err)
+		from.respond(nil, err)
 		return
 	}
 	few.take(c)
@@ -117,14 +117,14 @@ func mayWait(operation api.Operation, body []byte) bool {
 	return operation.Has(api.TraitWaits) && bytes.Contains(body, []byte(`"wait"`)) // parsing would need the budget
 }
 
-// refuse answers a request that gets no worker.
-func (s *Service) refuse(subject, reply string, stopping bool) {
-	err := api.Errorf(api.Unavailable, "", "this node is stopping: ask again; nothing was stored")
-	if !stopping {
-		err = api.Errorf(api.Unavailable, "", "too many of your requests wait at this node: wait for responses before you send more; nothing was stored")
-		s.cfg.Logger.Warn("requests were refused: a client sends more than this node can answer", "subject", subject)
+// refusal is the error of a request that gets no worker.
+func (s *Service) refusal(subject string, stopping bool) error {
+	if stopping {
+		return api.Errorf(api.Unavailable, "", "this node is stopping: ask again; nothing was stored")
 	}
-	s.reply(subject, reply, nil, err)
+
+	s.cfg.Logger.Warn("requests were refused: a client sends more than this node can answer", "subject", subject)
+	return api.Errorf(api.Unavailable, "", "too many of your requests wait at this node: wait for responses before you send more; nothing was stored")
 }
 
 // reply answers a request with a record, or with err.
@@ -142,24 +142,25 @@ func (s *Service) reply(subject, reply string, answer any, err error) {
 	}
 }
 
-func (s *Service) answer(name, subject, reply, id, token string, trace *eventlog.Trace, body []byte) {
+func (s *Service) answer(name, id string, m *nats.Msg, from sender) {
 	ctx, cancel := context.WithTimeout(context.Background(), deadline)
 	defer cancel()
 
-	memory, err := s.cfg.Budget.Decoding(ctx, body)
+	memory, err := s.cfg.Budget.Decoding(ctx, m.Data)
 	if err != nil {
-		s.reply(subject, reply, nil, err)
+		from.respond(nil, err)
 		return
 	}
 	defer memory.Release()
 
 	var answer any
-	r, wait, err := s.newRequest(name, api.UserOf(subject), id, command.ReadBody(body))
+	r, wait, err := s.newRequest(name, api.UserOf(m.Subject), id, command.ReadBody(m.Data))
 	if err == nil {
 		r.memory = memory
-		r.reply = reply
-		r.trace = trace
-		r.token, err = s.tokenOf(ctx, r, token)
+		r.reply = from.reply
+		r.isGone = from.isGone
+		r.trace = protocol.ReadTrace(m.Header)
+		r.token, err = s.tokenOf(ctx, r, m.Header.Get(protocol.HeaderToken))
 	}
 	if err == nil {
 		answer, err = s.carryOut(ctx, r, wait)
@@ -168,7 +169,7 @@ func (s *Service) answer(name, subject, reply, id, token string, trace *eventlog
 		err = api.Errorf(api.Timeout, "", "the outcome is unknown: look whether it was done before you repeat it; with a %s you could simply repeat it", api.HeaderRequestID)
 	}
 	if api.Is(err, api.Forbidden) && s.cfg.Logins != nil {
-		s.cfg.Logins.Refused(err, "user", api.UserOf(subject), "verb", name)
+		s.cfg.Logins.Refused(err, "user", api.UserOf(m.Subject), "verb", name)
 	}
-	s.reply(subject, reply, answer, err)
+	from.respond(answer, err)
 }

@@ -7,6 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/nats-io/nats.go"
+
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/service/budget"
@@ -72,7 +74,8 @@ func TestRequestsNeedMemoryUntilTheyWait(t *testing.T) {
 		c.must("a", "function.create", "", `{"name":"f","code":"def execute(current_user, **data): pass"}`)
 		item := `{"name":"i","function":"f","run_date_time":"2999-01-01T00:00:00Z","data":{"a":"` + strings.Repeat(",", 20_000) + `"}`
 		send := func() {
-			c.leader.answer("item.create", "belfry.api.admin.item.create", "", "", "", nil, []byte(item+`,"wait":"1m"}`))
+			m := &nats.Msg{Subject: "belfry.api.admin.item.create", Data: []byte(item + `,"wait":"1m"}`)}
+			c.leader.answer("item.create", "", m, c.leader.overNATS(m.Subject, ""))
 		}
 
 		go send()

@@ -22,6 +22,8 @@ type request struct {
 	cause string       // the id, or a generated one
 	body  command.Body // without the field wait
 	reply string       // where the answer goes; "" if not over NATS
+	// isGone says that the caller no longer waits for the answer. It is nil if that is unknown.
+	isGone func() bool
 	// digest tells different requests with one id apart; "" if the caller gave no id.
 	digest     string
 	election   uint64 // of a forwarded request: see scheduler.Request.Election

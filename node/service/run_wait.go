@@ -145,8 +145,6 @@ func parseWait(wait string) (time.Duration, error) {
 // not keep others from waiting.
 type waitSlots struct {
 	life *lifecycle.Life // ends all waits
-	// hasListener is Config.HasListener.
-	hasListener func(reply string) bool
 
 	mu    sync.Mutex
 	slots []*waitSlot // the longest wait first
@@ -154,9 +152,10 @@ type waitSlots struct {
 
 // waitSlot is the slot of one request.
 type waitSlot struct {
-	user, reply string
-	since       time.Time
-	evict       context.CancelFunc // another request needs the slot
+	user   string
+	isGone func() bool // see request.isGone
+	since  time.Time
+	evict  context.CancelFunc // another request needs the slot
 }
 
 // take gives a slot to a request until it calls leave, or until over ends because another request
@@ -172,7 +171,7 @@ func (w *waitSlots) take(r *request) (over context.Context, leave func(), err er
 		w.slots[n].evict()
 		w.slots = slices.Delete(w.slots, n, n+1)
 	}
-	p := &waitSlot{user: r.user, reply: r.reply, since: time.Now()}
+	p := &waitSlot{user: r.user, isGone: r.isGone, since: time.Now()}
 	over, p.evict = context.WithCancel(w.life.Context())
 	w.slots = append(w.slots, p)
 	return over, func() { w.leave(p) }, nil
@@ -183,7 +182,7 @@ func (w *waitSlots) take(r *request) (over context.Context, leave func(), err er
 func (w *waitSlots) evictable(user string) int {
 	held := map[string]int{}
 	for n, p := range w.slots {
-		if p.reply != "" && w.hasListener != nil && !w.hasListener(p.reply) {
+		if p.isGone != nil && p.isGone() {
 			return n
 		}
 		held[p.user]++

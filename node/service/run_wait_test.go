@@ -14,12 +14,13 @@ import (
 // takeAll takes all free slots for a user.
 func takeAll(t *testing.T, w *waitSlots, user string) (all []takenSlot) {
 	t.Helper()
-	for n := range waitSlotsMax - len(w.slots) {
-		over, leave, err := w.take(&request{user: user, reply: fmt.Sprint("inbox.", user, ".", n)})
+	for range waitSlotsMax - len(w.slots) {
+		gone := new(bool)
+		over, leave, err := w.take(&request{user: user, isGone: func() bool { return *gone }})
 		if err != nil {
 			t.Fatal(err)
 		}
-		all = append(all, takenSlot{over, leave})
+		all = append(all, takenSlot{over, leave, gone})
 	}
 	return all
 }
@@ -28,6 +29,7 @@ func takeAll(t *testing.T, w *waitSlots, user string) (all []takenSlot) {
 type takenSlot struct {
 	over  interface{ Err() error }
 	leave func()
+	gone  *bool // its caller has disconnected
 }
 
 func (s takenSlot) evicted() bool { return s.over.Err() != nil }
@@ -35,15 +37,15 @@ func (s takenSlot) evicted() bool { return s.over.Err() != nil }
 // When all slots are taken, a new request gets the slot of a caller that has disconnected. Other callers keep theirs.
 func TestSlotsOfDisconnectedCallersAreReused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		disconnected := map[string]bool{}
-		w := waitSlots{life: lifecycle.New(), hasListener: func(reply string) bool { return !disconnected[reply] }}
+		w := waitSlots{life: lifecycle.New()}
 		all := takeAll(t, &w, "ann")
-		if _, _, err := w.take(&request{user: "ann", reply: "new"}); !api.Is(err, api.Unavailable) {
+		if _, _, err := w.take(&request{user: "ann"}); !api.Is(err, api.Unavailable) {
 			t.Errorf("a request without a free slot: error %v, want %s", err, api.Unavailable)
 		}
-		disconnected["inbox.ann.7"], disconnected["inbox.ann.9"] = true, true
+		*all[7].gone = true
+		*all[9].gone = true
 		for range 2 {
-			if _, _, err := w.take(&request{user: "ann", reply: "new"}); err != nil {
+			if _, _, err := w.take(&request{user: "ann"}); err != nil {
 				t.Error(err)
 			}
 		}
@@ -62,7 +64,7 @@ func TestAUserWithAllSlotsLosesTheOldest(t *testing.T) {
 		w := waitSlots{life: lifecycle.New()}
 		all := takeAll(t, &w, "ann")
 		over, leave, err := w.take(&request{user: "bob"})
-		bob := takenSlot{over, leave}
+		bob := takenSlot{over: over, leave: leave}
 		if err != nil || !all[0].evicted() || all[1].evicted() {
 			t.Fatalf("a request of bob: error %v, ann's two oldest were evicted: %v, %v, want true, false", err, all[0].evicted(), all[1].evicted())
 		}

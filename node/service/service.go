@@ -136,7 +136,7 @@ func New(cfg Config) *Service {
 	}
 
 	life := lifecycle.New()
-	waits := &waitSlots{life: life, hasListener: cfg.HasListener}
+	waits := &waitSlots{life: life}
 	reader := query.NewReader(cfg.Scheduler, cfg.Log, cfg.Output, cfg.Logger)
 	changer := &changer{scheduler: cfg.Scheduler, reader: reader, logger: cfg.Logger, bulks: newBulkMemories(life)}
 	messages := &messages{scheduler: cfg.Scheduler, reader: reader, changer: changer, losses: cfg.Losses}

@@ -89,7 +89,7 @@ func (s *Service) answerUnknown(shared bool) nats.MsgHandler {
 				}
 				s.reply(m.Subject, m.Reply, nil, err)
 			},
-			refuse: func(stopping bool) { s.refuse(m.Subject, m.Reply, stopping) },
+			refuse: func(stopping bool) { s.reply(m.Subject, m.Reply, nil, s.refusal(m.Subject, stopping)) },
 		})
 	}
 }

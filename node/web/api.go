@@ -37,6 +37,8 @@ type API struct {
 	Stream string
 	// Node is the name of this node.
 	Node string
+	// Shortcut spares a request its way through NATS. Defaults to none.
+	Shortcut protocol.Shortcut
 	// Ask carries out a request in this process, also one that only doors may send: see service.Service.Ask.
 	Ask func(ctx context.Context, verb, user, id string, body []byte) (answer []byte, cause string, err error)
 }
@@ -65,7 +67,7 @@ func (s *Server) Close() {
 // subjects.
 var tokenPattern = regexp.MustCompile(`^[a-z0-9_-]+$`)
 
-// call passes a request on to the API on NATS, and its response back.
+// call passes a request on to the API, and its response back.
 func (s *Server) call(w http.ResponseWriter, r *http.Request) {
 	if !tokenPattern.MatchString(r.PathValue("entity")) || !tokenPattern.MatchString(r.PathValue("verb")) {
 		unknown(w, r)
@@ -139,7 +141,7 @@ func (s *session) forward(r *http.Request, body []byte) (jsontext.Value, error) 
 	ctx, caller := s.clientOf(r)
 	from, _ := ctx.Value(connection{}).(string)
 	ask := func(ctx context.Context) (jsontext.Value, error) {
-		return caller.Forward(ctx, from, entity, verb, body)
+		return caller.Forward(protocol.WithShortcut(ctx, s.Shortcut), from, entity, verb, body)
 	}
 
 	known := r.Header.Get(HeaderSeq)
