@@ -7,6 +7,7 @@ import (
 	"maps"
 
 	"github.com/belfryhq/belfry/node/api/fileset"
+	"github.com/belfryhq/belfry/node/api/jsonsplit"
 )
 
 // Body is the JSON of a request, split into its fields. It never changes. A malformed body has no fields:
@@ -33,8 +34,8 @@ func (b Body) Kind(field string) jsontext.Kind { return b.fields[field].Kind() }
 
 // Text returns the string in a field, or "". ok is false if the field has a value other than a string or null.
 func (b Body) Text(field string) (text string, ok bool) {
-	ok = !b.Has(field) || json.Unmarshal(b.fields[field], &text) == nil
-	return text, ok
+	value := b.fields[field]
+	return jsonsplit.Text(value), value == nil || value.Kind() == jsontext.KindString || value.Kind() == jsontext.KindNull
 }
 
 // MalformedWith says that the body is malformed and contains a text. It only chooses between errors.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/api/jsonsplit"
 )
 
 // Decode reads a request: a JSON object without unknown fields. An empty body is an
@@ -117,7 +118,10 @@ func nameOf(field string) string {
 }
 
 // pathOf writes /retry/backoff as retry.backoff.
-func pathOf(p jsontext.Pointer) string { return strings.Join(slices.Collect(p.Tokens()), ".") }
+func pathOf(p jsontext.Pointer) string {
+	var room [4]string // for most paths
+	return strings.Join(slices.AppendSeq(room[:0], p.Tokens()), ".")
+}
 
 const aReference = `an id, a name, or {"id": "…"}`
 
@@ -175,8 +179,7 @@ func readText(d *jsontext.Decoder) (text, field string, given bool, err error) {
 	case raw.Kind() != jsontext.KindString:
 		return "", field, false, wrongKind(field, "a string", raw.Kind())
 	}
-	b, err := jsontext.AppendUnquote(nil, raw)
-	return string(b), field, true, err
+	return jsonsplit.Text(raw), field, true, nil
 }
 
 // readWhole reads a whole number. Spreadsheets, databases and Python write 2.0 for 2.
@@ -248,13 +251,18 @@ func readUser(d *jsontext.Decoder, to *eventlog.UserID) error {
 
 func reference(d *jsontext.Decoder) (ref api.RefInput, err error) {
 	raw, err := d.ReadValue()
-	if err != nil || raw.Kind() == jsontext.KindNull {
+	switch {
+	case err != nil || raw.Kind() == jsontext.KindNull:
 		return ref, err
+	case raw.Kind() == jsontext.KindString: // as in most items
+		return api.RefInput{IDOrName: jsonsplit.Text(raw)}, nil
 	}
-	if json.Unmarshal(raw, &ref) != nil {
-		return ref, wrongKind(pathOf(d.StackPointer()), aReference, raw.Kind())
+
+	var object api.RefInput
+	if json.Unmarshal(raw, &object) != nil {
+		return object, wrongKind(pathOf(d.StackPointer()), aReference, raw.Kind())
 	}
-	return ref, nil
+	return object, nil
 }
 
 func readData(d *jsontext.Decoder, to *jsontext.Value) error {

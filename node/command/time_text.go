@@ -9,15 +9,32 @@ import (
 	"github.com/belfryhq/belfry/node/command/datetext"
 )
 
-// timeLayouts are tried in order.
-var timeLayouts = makeTimeLayouts()
+// The layouts are tried in order. Postgres writes an offset as +02, Python's %z and Ruby as +0200. The last ones have no
+// offset, and mean UTC.
+var (
+	layoutsWithSeconds = []string{time.RFC3339, "2006-01-02T15:04:05Z0700", "2006-01-02T15:04:05Z07", "2006-01-02T15:04:05"}
+	layoutsWithMinutes = []string{"2006-01-02T15:04Z07:00", "2006-01-02T15:04Z0700", "2006-01-02T15:04Z07", "2006-01-02T15:04"}
+)
 
-// makeTimeLayouts returns layouts with and without an offset. Those without mean UTC. Postgres writes an offset as
-// +02, Python's %z and Ruby as +0200.
-func makeTimeLayouts() []string {
-	layouts := []string{time.RFC3339Nano}
-	for _, zone := range []string{"", "Z07:00", "Z0700", "Z07"} {
-		layouts = append(layouts, "2006-01-02T15:04:05"+zone, "2006-01-02T15:04"+zone)
+// layoutsFor returns the layouts that may fit a time, since each one that does not makes a costly error.
+func layoutsFor(written string) []string {
+	if len(written) <= len(time.DateOnly) || strings.IndexByte(written, '-') != len("2006") {
+		return nil
+	}
+
+	clock := written[len(time.DateOnly):]
+	offset := strings.IndexAny(clock, "Z+-")
+	if offset >= 0 {
+		clock = clock[:offset]
+	}
+
+	layouts := layoutsWithMinutes
+	if strings.Count(clock, ":") > 1 {
+		layouts = layoutsWithSeconds
+	}
+
+	if offset < 0 {
+		return layouts[len(layouts)-1:]
 	}
 	return layouts
 }
@@ -39,11 +56,7 @@ func parseWithOffset(field, s string) (at eventlog.Time, hasOffset bool, err err
 // parseSplit reads what splitTime has made of s.
 func parseSplit(field, s, clock, zone string) (eventlog.Time, error) {
 	written := clock + zone
-	for _, layout := range timeLayouts {
-		if strings.IndexByte(written, '-') != len("2006") { // each layout would make an error
-			break
-		}
-
+	for _, layout := range layoutsFor(written) {
 		t, err := time.ParseInLocation(layout, written, time.UTC)
 		if err != nil {
 			continue
@@ -86,8 +99,12 @@ func splitTime(s string) (clock, zone string) {
 	if len(s) <= day || s[day] != 'T' && s[day] != ' ' {
 		return s, ""
 	}
-	clock = s[:day] + "T" + s[day+1:]
-	if end := strings.IndexFunc(s[day+1:], func(r rune) bool { return !strings.ContainsRune("0123456789:.,", r) }); end > 0 {
+
+	clock = s
+	if s[day] == ' ' {
+		clock = s[:day] + "T" + s[day+1:]
+	}
+	if end := strings.IndexFunc(s[day+1:], func(r rune) bool { return (r < '0' || r > '9') && r != ':' && r != '.' && r != ',' }); end > 0 {
 		clock, zone = clock[:day+1+end], strings.TrimPrefix(clock[day+1+end:], " ")
 	}
 	if zone == "UTC" || zone == "GMT" {

@@ -15,15 +15,14 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-var (
-	idSuffix = regexp.MustCompile(`^[A-Za-z0-9]{16,36}$`)
-	poolName = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,31}$`)
-)
+var poolName = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,31}$`)
+
+const lettersAndDigits = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 
 // checkID refuses an id that a caller may not choose.
 func checkID(prefix, id string) error {
 	suffix, ok := strings.CutPrefix(id, prefix)
-	if !ok || !idSuffix.MatchString(suffix) {
+	if !ok || len(suffix) < 16 || len(suffix) > 36 || strings.TrimLeft(suffix, lettersAndDigits) != "" {
 		return api.Errorf(api.Invalid, "id", "%s is not an id: use %s and 16 to 36 letters and digits, or leave it out", show(id), prefix)
 	}
 	return nil
@@ -94,8 +93,10 @@ func checkStoredDuration(field string, d eventlog.Duration) error {
 
 // checkStartWithin refuses a time so short that runs would expire on an idle Belfry. 0 is no bound.
 func checkStartWithin(d eventlog.Duration) error {
-	return must(d == 0 || d >= api.StartWithinMin && d <= api.StartWithinMax, api.Invalid, "start_within",
-		"%v is out of range: use %v to %s, or 0s for no limit", d, api.StartWithinMin, api.StartWithinMax.InDays())
+	if d == 0 || d >= api.StartWithinMin && d <= api.StartWithinMax {
+		return nil
+	}
+	return api.Errorf(api.Invalid, "start_within", "%v is out of range: use %v to %s, or 0s for no limit", d, api.StartWithinMin, api.StartWithinMax.InDays())
 }
 
 // checkOneOf refuses a value that is not one of two.

@@ -17,7 +17,7 @@ func purePackages() []string {
 		"node/command", "node/command/celery", "node/command/cron", "node/command/datetext", "node/command/expression", "node/command/samework",
 		"node/cluster/generation", "node/auth/access",
 		"node/record", "node/record/confidential", "node/record/signature", "node/record/title",
-		"node/api", "node/api/fileset", "node/api/problem",
+		"node/api", "node/api/fileset", "node/api/jsonsplit", "node/api/problem",
 		"projection", "projection/canvas", "projection/internal/traceback", "projection/work",
 		"eventlog", "eventlog/encrypted",
 		"exec/packages/lock", "exec/packages/script", "exec/sys/ansi",

@@ -3,7 +3,10 @@ package fileset
 import (
 	"bytes"
 	"encoding/json/jsontext"
-	"encoding/json/v2"
+	"errors"
+	"maps"
+
+	"github.com/belfryhq/belfry/node/api/jsonsplit"
 )
 
 // Placeholder stands for the files between Cut and Paste.
@@ -39,16 +42,20 @@ func (s *Set) Paste(object []byte) []byte {
 	return join(object[:at], s.JSON, object[at+len(Placeholder):])
 }
 
+var errNoObject = errors.New("it is not a valid JSON object")
+
 // Fields splits a JSON object into its fields.
 func Fields(object []byte) (map[string]jsontext.Value, error) {
 	rest, files := Cut(object)
+	if value := jsontext.Value(rest); value.Kind() != jsontext.KindBeginObject || !value.IsValid() {
+		return nil, errNoObject
+	}
 
-	var fields map[string]jsontext.Value
-	err := json.Unmarshal(rest, &fields)
-	if err == nil && files != nil {
+	fields := maps.Collect(jsonsplit.Members(bytes.Clone(rest))) // the caller may reuse its memory
+	if files != nil {
 		fields["files"] = jsontext.Value(files.JSON)
 	}
-	return fields, err
+	return fields, nil
 }
 
 // locate returns where the value of the object's own field "files" begins, if it follows the name without white space.

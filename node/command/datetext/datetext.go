@@ -65,7 +65,12 @@ func isPlain(s string) bool {
 
 	rest := s[day:]
 	hasSpace := len(rest) > 1 && rest[0] == ' ' && '0' <= s[day-1] && s[day-1] <= '9'
-	return rest == "" || (rest[0] == 'T' || hasSpace) && strings.Trim(rest[1:], "0123456789:.+-Z") == ""
+	return rest == "" || (rest[0] == 'T' || hasSpace) && !strings.ContainsFunc(rest[1:], isForeign)
+}
+
+// isForeign reports whether programs never write a character in a time of day.
+func isForeign(r rune) bool {
+	return (r < '0' || r > '9') && r != ':' && r != '.' && r != '+' && r != '-' && r != 'Z'
 }
 
 // monthNumber leaves a text as it is unless it names a month.
