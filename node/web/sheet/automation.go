@@ -6,6 +6,8 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/command/expression"
+
+	"github.com/belfryhq/belfry/node/api/jsonsplit"
 )
 
 // wholeField matches {{ data.refund }}, and {{ data.refund ?? false }}.
@@ -33,7 +35,7 @@ func (d definitions) typesOfFields(steps []eventlog.Step) (map[string]parameterT
 
 		var others object
 		for _, argument := range objectOf(step.Arguments()).sorted() {
-			if part := wholeField.FindStringSubmatch(textOf(argument.value)); part != nil {
+			if part := wholeField.FindStringSubmatch(jsonsplit.Text(argument.value)); part != nil {
 				uses[part[1]] = append(uses[part[1]], called.typeOf(argument.name))
 			} else {
 				others = append(others, argument)

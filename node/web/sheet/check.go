@@ -89,7 +89,7 @@ func (c *checker) check(row uncheckedRow) {
 	c.accepted++
 	c.keys.add(row.fields.text("key"), row.Line)
 
-	if fault := row.runs.faultOf("the "+t.kind+" "+t.name, objectOf(row.fields.get("data"))); fault != "" {
+	if fault := row.runs.faultOf("the "+t.kind+" "+t.name, split(row.fields.get("data"))); fault != "" {
 		c.firstFault = cmp.Or(c.firstFault, c.in.place(row.Line)+": "+fault)
 		c.failing++
 	}

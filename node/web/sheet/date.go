@@ -6,13 +6,13 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command/datetext"
 )
 
 var (
-	yearLast = regexp.MustCompile(`^(\d{1,2})[./-] ?(\d{1,2})[./-] ?(\d{4}|\d{2})(?:,?\p{Zs}+(.*))?$`)
 	// namedMonth matches Excel's 5-Jan-99.
 	namedMonth = regexp.MustCompile(`^(\d{1,2}[- ][A-Za-z]{3,9}[- ])(\d\d)(\p{Zs}.*)?$`)
 
@@ -30,28 +30,58 @@ type cellDate struct {
 	shortYear bool
 }
 
+// yearLast is a date such as 05.01.2099, 1/5/99 or 5. 1. 2099, with its digits. It is zero for any other text.
+type yearLast struct {
+	first, second, year string
+	rest                string // follows after a space, which may have a comma before it
+}
+
+// readYearLast takes a tenth of the time of a regular expression. Each due time of a sheet comes here three times.
+func readYearLast(text string) (d yearLast) {
+	for _, part := range []*string{&d.first, &d.second} {
+		*part, text = cutDigits(text)
+		if *part == "" || len(*part) > 2 || text == "" || !strings.Contains("./-", text[:1]) {
+			return yearLast{}
+		}
+		text = strings.TrimPrefix(text[1:], " ")
+	}
+
+	d.year, text = cutDigits(text)
+	spaced := strings.TrimPrefix(text, ",")
+	d.rest = strings.TrimLeftFunc(spaced, func(r rune) bool { return unicode.Is(unicode.Zs, r) })
+
+	if len(d.year) != 2 && len(d.year) != 4 || text != "" && d.rest == spaced || strings.Contains(d.rest, "\n") {
+		return yearLast{}
+	}
+	return d
+}
+
 var errNoDate = errors.New("is not a date: write it like 2099-01-05")
 
 // readDate calls order only for a date with the year last. A year of two digits is from 2000 to 2099.
 func readDate(text string, order func() string) (cellDate, error) {
 	var d cellDate
 
-	part := yearLast.FindStringSubmatch(text)
-	if part != nil {
+	numbers := readYearLast(text)
+	if numbers.year != "" {
 		chosen := order()
 		if chosen == "" {
 			return d, api.Errorf(api.InvalidTime, "date_order", "has an unclear date: choose the order of day and month")
 		}
 
-		year := part[3]
+		year := numbers.year
 		if len(year) == 2 {
 			d.shortYear = true
 			year = "20" + year
 		}
 
-		day := part[1+strings.Index(chosen, "d")]
-		month := part[1+strings.Index(chosen, "m")]
-		text = strings.TrimSpace(year + "-" + twoDigits(month) + "-" + twoDigits(day) + " " + part[4])
+		day := numbers.first
+		month := numbers.second
+		if chosen == monthFirst {
+			day = numbers.second
+			month = numbers.first
+		}
+		text = strings.TrimSpace(year + "-" + twoDigits(month) + "-" + twoDigits(day) + " " + numbers.rest)
 	} else if named := namedMonth.FindStringSubmatch(text); named != nil {
 		d.shortYear = true
 		text = named[1] + "20" + named[2] + named[3]
@@ -63,7 +93,7 @@ func readDate(text string, order func() string) (cellDate, error) {
 
 	_, err := time.Parse(time.DateOnly, d.date)
 	switch {
-	case err != nil && part != nil:
+	case err != nil && numbers.year != "":
 		return d, api.Errorf(api.InvalidTime, "date_order", "is not a time with the date as %s: correct it, or choose another order of day and month", order())
 	case err != nil, len(text) > len(d.date) && !strings.ContainsAny(text[len(d.date):][:1], "T "):
 		return d, errNoDate
@@ -87,17 +117,16 @@ func hasDate(text string) bool {
 }
 
 // orderShownBy returns the order of a date that has only one reading; else "". 25/12/30 may begin with its year.
-// part is the match of yearLast, or nil.
-func orderShownBy(part []string) string {
-	if part == nil {
+func orderShownBy(numbers yearLast) string {
+	if numbers.year == "" {
 		return ""
 	}
 
-	first, _ := strconv.Atoi(part[1])  // digits
-	second, _ := strconv.Atoi(part[2]) // digits
+	first, _ := strconv.Atoi(numbers.first)   // digits
+	second, _ := strconv.Atoi(numbers.second) // digits
 
 	switch {
-	case first > 12 && first <= 31 && second <= 12 && len(part[3]) == 4:
+	case first > 12 && first <= 31 && second <= 12 && len(numbers.year) == 4:
 		return dayFirst
 	case second > 12 && second <= 31 && first <= 12:
 		return monthFirst

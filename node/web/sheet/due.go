@@ -11,6 +11,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/api/jsonsplit"
 	"github.com/belfryhq/belfry/node/command"
 )
 
@@ -166,7 +167,7 @@ func (r *importer) complete(fields *object) (bool, error) {
 		written = withoutMidnight(written)
 	}
 
-	if written == "" || !yearLast.MatchString(written) && isTime(written) {
+	if written == "" || readYearLast(written).year == "" && isTime(written) {
 		return false, nil
 	}
 
@@ -220,7 +221,7 @@ func (r *importer) toUTC(fields *object) (change string, ok bool) {
 	}
 
 	text := fields.text(dueField)
-	zoneName := cmp.Or(textOf(zone), r.in.Zone)
+	zoneName := cmp.Or(jsonsplit.Text(zone), r.in.Zone)
 	if zoneName == "" {
 		r.file.ReadAsUTC = r.file.ReadAsUTC || command.IsLocal(text)
 		if zone == nil {

@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/api/jsonsplit"
 )
 
 // Columns of items: fields, of which data and retry hold JSON, and data.KEY for the argument KEY.
@@ -146,7 +147,7 @@ func plain(fields *object) (changed bool) {
 		return changed
 	}
 
-	priority := cmp.Or(textOf(written), string(written)) // some programs write all values as text
+	priority := cmp.Or(jsonsplit.Text(written), string(written)) // some programs write all values as text
 	if number, err := strconv.ParseFloat(priority, 64); err == nil && math.Abs(number) <= api.PriorityMax {
 		short := jsontext.Value(strconv.AppendFloat(nil, number, 'f', -1, 64))
 		if string(short) != string(written) {

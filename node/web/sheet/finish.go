@@ -53,7 +53,12 @@ func (r *importer) finishRows(ctx context.Context, now time.Time) error {
 // finish parses the item of a row once, and writes it once. It returns its fields, or nil for a row without an item.
 // Belfry says what is wrong with such a row.
 func (r *importer) finish(row *Row) (object, error) {
-	fields := objectOf(row.Item)
+	read := split // itemOf has written it
+	if r.in.Items != nil {
+		read = objectOf
+	}
+
+	fields := read(row.Item)
 	if fields == nil {
 		return nil, nil
 	}

@@ -83,7 +83,7 @@ func (f *columnForms) timesOf(field string) *timeForm {
 }
 
 func (t *timeForm) observe(c cell, line int) {
-	numbers := yearLast.FindStringSubmatch(c.text)
+	numbers := readYearLast(c.text)
 
 	t.observeRange(c)
 	t.dates.observe(c, numbers, line)

@@ -23,8 +23,8 @@ type ids struct {
 // equalRows counts the rows with one content, since each needs an id of its own.
 type equalRows struct{ now, former int }
 
-func newIDs(user, salt string) ids {
-	return ids{fmt.Sprintf("%q %q ", user, salt), map[[sha256.Size]byte]equalRows{}}
+func newIDs(user, salt string, rows int) ids {
+	return ids{fmt.Sprintf("%q %q ", user, salt), make(map[[sha256.Size]byte]equalRows, rows)}
 }
 
 // add gives an item its id, unless it has one.
@@ -33,19 +33,21 @@ func (i ids) add(row *Row, fields *object) {
 		return
 	}
 
-	content, hash := i.contentOf(slices.Clone(*fields))
+	var room [usualMembers]member
+
+	content, hash := i.contentOf(append(room[:0], *fields...))
 	equal := i.equal[hash]
 	equal.now++
-	i.equal[hash] = equal
 
 	id := numbered(content, equal.now)
 
 	hasFormer := len(row.former) > 0
 	if hasFormer {
+		i.equal[hash] = equal
 		content, hash = i.contentOf(row.formerFields(slices.Clone(*fields)))
+		equal = i.equal[hash]
 	}
 
-	equal = i.equal[hash]
 	equal.former++
 	i.equal[hash] = equal
 
@@ -71,7 +73,10 @@ func (i ids) contentOf(fields object) (content []byte, hash [sha256.Size]byte) {
 	item := fields.sorted().json()
 	_ = item.Format(jsontext.ReorderRawObjects(true), lenient) // it is valid
 
-	content = slices.Concat([]byte(i.prefix), item, []byte(" "))
+	const numberBytes = 8 // see numbered
+
+	content = append(make([]byte, 0, len(i.prefix)+len(item)+numberBytes), i.prefix...)
+	content = append(append(content, item...), ' ')
 	return content, sha256.Sum256(content)
 }
 
@@ -83,7 +88,12 @@ func NextID(id string) string { return idOf([]byte(id)) }
 
 func idOf(content []byte) string {
 	sum := sha256.Sum256(content)
-	return eventlog.PrefixItem + base32.HexEncoding.EncodeToString(sum[:])[:idLength]
+
+	const usedBytes = 20 // whole groups of base32 that cover idLength
+
+	var text [usedBytes * 8 / 5]byte
+	base32.HexEncoding.Encode(text[:], sum[:usedBytes])
+	return eventlog.PrefixItem + string(text[:idLength])
 }
 
 // keepFormer records the text that 0.7.0 gave a field, if the item gets another.
@@ -100,7 +110,7 @@ func (r *Row) keepFormer(field string, c cell) {
 
 // formerFields changes the fields of the row's item to those that 0.7.0 has hashed.
 func (r *Row) formerFields(fields object) object {
-	data := objectOf(fields.get("data"))
+	data := split(fields.get("data"))
 
 	for field, text := range r.former {
 		members := &fields

@@ -156,7 +156,7 @@ type importer struct {
 func (in Import) read(ctx context.Context, now time.Time, most limits, lookUp lookUp) (*File, error) {
 	in.Offset = strings.TrimSpace(in.Offset)
 
-	r := &importer{in: in, limits: most, zones: new(zone.Database).Load, ids: newIDs(in.User, in.Salt), clockChanges: map[string]bool{}}
+	r := &importer{in: in, limits: most, zones: new(zone.Database).Load, clockChanges: map[string]bool{}}
 	r.forms = newColumnForms(in, r.cellsOf)
 	r.targets = definitions{lookUp: r.forgiving(lookUp), most: most.targets, known: map[target]definition{}}
 
@@ -171,6 +171,7 @@ func (in Import) read(ctx context.Context, now time.Time, most limits, lookUp lo
 		}
 	}
 
+	r.ids = newIDs(in.User, in.Salt, len(r.file.Rows))
 	if err := r.finishRows(ctx, now); err != nil {
 		return nil, err
 	}

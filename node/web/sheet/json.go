@@ -5,6 +5,8 @@ import (
 	"encoding/json/v2"
 	"slices"
 	"strings"
+
+	"github.com/belfryhq/belfry/node/api/jsonsplit"
 )
 
 // Field returns a field of the item; "" unless it is a string.
@@ -36,45 +38,27 @@ type member struct {
 
 // objectOf returns nil unless the value is an object. The members share its memory.
 func objectOf(value jsontext.Value) object {
-	s := splitter{whole: value, members: make(object, 0, usualMembers)}
-	if value.Kind() != jsontext.KindBeginObject || json.Unmarshal(value, &s, lenient) != nil {
+	if !value.IsValid(lenient) {
 		return nil
 	}
-	return s.members
+	return split(value)
+}
+
+// split is objectOf for JSON that is known to be valid, such as a member of an object.
+func split(value jsontext.Value) object {
+	if value.Kind() != jsontext.KindBeginObject {
+		return nil
+	}
+
+	members := make(object, 0, usualMembers)
+	for name, value := range jsonsplit.Members(value) {
+		members = append(members, member{name, value})
+	}
+	return members
 }
 
 // usualMembers has room for the fields of most items.
 const usualMembers = 8
-
-// splitter finds the members of an object. It takes a third of the time of decoding them into a map.
-type splitter struct {
-	whole   jsontext.Value
-	members object
-}
-
-// UnmarshalJSONFrom implements [json.UnmarshalerFrom].
-func (s *splitter) UnmarshalJSONFrom(d *jsontext.Decoder) error {
-	_, err := d.ReadToken()
-
-	for err == nil && d.PeekKind() != jsontext.KindEndObject {
-		var name jsontext.Token
-		if name, err = d.ReadToken(); err != nil {
-			return err
-		}
-		next := member{name: name.String()}
-
-		next.value, err = d.ReadValue()
-		end := int(d.InputOffset())
-		next.value = s.whole[end-len(next.value) : end : end] // the decoder's own is void after its next call
-
-		s.members = append(s.members, next)
-	}
-
-	if err == nil {
-		_, err = d.ReadToken()
-	}
-	return err
-}
 
 // get returns nil if the object has no such member.
 func (o object) get(name string) jsontext.Value {
@@ -89,7 +73,7 @@ func (o object) get(name string) jsontext.Value {
 func (o object) has(name string) bool { return o.get(name) != nil }
 
 // text returns "" unless the member is a string.
-func (o object) text(name string) string { return textOf(o.get(name)) }
+func (o object) text(name string) string { return jsonsplit.Text(o.get(name)) }
 
 func (o *object) set(name string, value jsontext.Value) {
 	for n := len(*o) - 1; n >= 0; n-- {
@@ -139,19 +123,6 @@ func (o object) json() jsontext.Value {
 
 // lenient accepts invalid UTF-8 and duplicate names, so that Belfry refuses only the row that has them.
 var lenient = json.JoinOptions(jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
-
-// textOf returns "" unless the value is a string.
-func textOf(value jsontext.Value) string {
-	if value.Kind() != jsontext.KindString {
-		return ""
-	}
-
-	text, _ := jsontext.AppendUnquote(make([]byte, 0, usualTextBytes), value) // invalid UTF-8 becomes U+FFFD
-	return string(text)
-}
-
-// usualTextBytes has room for a time or a name.
-const usualTextBytes = 64
 
 func quote(text string) jsontext.Value {
 	value, _ := jsontext.AppendQuote(make([]byte, 0, len(text)+len(`""`)), text) // invalid UTF-8 becomes U+FFFD

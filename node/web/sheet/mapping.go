@@ -25,6 +25,8 @@ type mapping struct {
 	columns []Column
 	values  map[string]pattern
 	byField []int // see orderByField
+	// valueFields are the keys of values, in their order.
+	valueFields []string
 }
 
 // orderByField returns the columns that set another field than the due time, in the order of fieldCells.

@@ -13,10 +13,11 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-// The groups of these are the whole part, the decimals and the exponent. India groups all but the last three digits in twos.
 var (
-	pointNumber = regexp.MustCompile(`^(?:(\d*)|([1-9]\d{0,2}(?:(?:,\d{3})+|(?:[\p{Zs}'’]\d{3})+)|[1-9]\d?(?:,\d\d)+,\d{3}))(?:\.(\d+))?([eE][+-]?\d{1,3})?$`)
-	commaNumber = regexp.MustCompile(`^(?:(\d*)|([1-9]\d{0,2}(?:(?:\.\d{3})+|(?:[\p{Zs}'’]\d{3})+)))(?:,(\d+))?([eE][+-]?\d{1,3})?$`)
+	// These match a whole part in groups, before a decimal point or comma. India groups all but the last three digits in twos.
+	groupsBeforePoint = regexp.MustCompile(`^(?:[1-9]\d{0,2}(?:(?:,\d{3})+|(?:[\p{Zs}'’]\d{3})+)|[1-9]\d?(?:,\d\d)+,\d{3})$`)
+	groupsBeforeComma = regexp.MustCompile(`^[1-9]\d{0,2}(?:(?:\.\d{3})+|(?:[\p{Zs}'’]\d{3})+)$`)
+	exponentForm      = regexp.MustCompile(`^[eE][+-]?\d{1,3}$`)
 
 	// withCurrency matches a sign such as € or R$ at either end, or a code such as CHF beside a space.
 	withCurrency = regexp.MustCompile(`^([-−+]?)([A-Z]{0,2}\p{Sc}|[A-Z]{3}\p{Zs})\p{Zs}*(.+)$|^(.+?)\p{Zs}*(\p{Sc}|\p{Zs}(?:[A-Z]{3}|kr\.?|zł|Kč))$`)
@@ -33,21 +34,53 @@ func readNumber(text, mark string) (n number, ok bool) {
 		digits = rest
 	}
 
-	form := pointNumber
+	separator := "."
+	groups := groupsBeforePoint
 	if mark == comma {
-		form = commaNumber
+		separator = ","
+		groups = groupsBeforeComma
 	}
 
-	part := form.FindStringSubmatch(digits)
-	if part == nil || part[1]+part[2]+part[3] == "" || part[2] != "" && part[4] != "" {
+	exponent := ""
+	if at := strings.IndexAny(digits, "eE"); at >= 0 {
+		exponent = digits[at:]
+		digits = digits[:at]
+	}
+
+	whole, decimals, hasMark := strings.Cut(digits, separator)
+	if exponent == "" && !isDigits(whole) && endsWithGroup(whole) && groups.MatchString(whole) {
+		whole = strings.Join(strings.FieldsFunc(whole, func(r rune) bool { return !unicode.IsDigit(r) }), "")
+	}
+
+	switch {
+	case digits == "", hasMark && decimals == "", !isDigits(whole), !isDigits(decimals):
+		return n, false
+	case exponent != "" && !exponentForm.MatchString(exponent):
 		return n, false
 	}
 
-	whole := strings.Join(strings.FieldsFunc(part[1]+part[2], func(r rune) bool { return !unicode.IsDigit(r) }), "")
 	n.whole = cmp.Or(strings.TrimLeft(whole, "0"), "0")
-	n.decimals = part[3]
-	n.exponent = part[4]
+	n.decimals = decimals
+	n.exponent = exponent
 	return n, true
+}
+
+// endsWithGroup spares most numbers with another decimal mark the search.
+func endsWithGroup(whole string) bool { return len(whole) > 3 && isDigits(whole[len(whole)-3:]) }
+
+// cutDigits splits a text after its first digits, of which it may have none.
+func cutDigits(text string) (digits, rest string) {
+	end := 0
+	for end < len(text) && '0' <= text[end] && text[end] <= '9' {
+		end++
+	}
+	return text[:end], text[end:]
+}
+
+// isDigits is true for "" too.
+func isDigits(text string) bool {
+	_, rest := cutDigits(text)
+	return rest == ""
 }
 
 // cutCurrency returns the amount in a cell, and its currency or "".

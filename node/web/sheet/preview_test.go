@@ -189,7 +189,7 @@ func TestPreview(t *testing.T) {
 // Earlier releases stored cells as strings, and dropped the zone. Their rows must not look new.
 func TestTypesZonesAndMappingKeepTheID(t *testing.T) {
 	earlier := objectOf([]byte(`{"name":"Reminder","function":"refund","run_date_time":"2099-01-05T08:00:00Z","data":{"refund":"false"}}`))
-	newIDs("admin", "").add(&Row{}, &earlier)
+	newIDs("admin", "", 1).add(&Row{}, &earlier)
 
 	got := outcome(Import{Zone: "Europe/Berlin", DateOrder: "dmy"}, "Due;Refund\n5.1.2099 9:00;false")
 	if id := earlier.text("id"); !strings.Contains(got, id) {

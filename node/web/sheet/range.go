@@ -33,7 +33,7 @@ func rangeAtEnd(text string) timeRange {
 		clock = text[len(time.DateOnly):]
 	}
 
-	hasDash := strings.ContainsAny(clock, "-–—à") || strings.Contains(clock, "to") || strings.Contains(clock, "bis")
+	hasDash := strings.ContainsFunc(clock, isDash) || strings.Contains(clock, "to") || strings.Contains(clock, "bis")
 	if !hasDash || len(text) > formBytesMax { // this spares most cells the search
 		return timeRange{}
 	}
@@ -62,6 +62,8 @@ func rangeAtEnd(text string) timeRange {
 	// 12:30-1:30 is a range too, and hardly anybody lives one hour behind UTC.
 	return timeRange{text: part[1], start: start, goesForward: last >= first || last == 1}
 }
+
+func isDash(r rune) bool { return r == '-' || r == '–' || r == '—' || r == 'à' }
 
 func isISODate(text string) bool {
 	return len(text) >= len(time.DateOnly) && text[4] == '-' && text[7] == '-'

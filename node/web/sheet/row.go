@@ -3,7 +3,6 @@ package sheet
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"sort"
 	"strings"
@@ -136,7 +135,7 @@ func (m mapping) appendCells(cells fieldCells, from sheetRow, row *Row) fieldCel
 		row.refuse(cmp.Or(checkFaults(due...), err))
 	}
 
-	for _, field := range slices.Sorted(maps.Keys(m.values)) {
+	for _, field := range m.valueFields {
 		if _, has := cells.find(field); has {
 			continue
 		}

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/belfryhq/belfry/node/api/jsonsplit"
 )
 
 // schema is the part of JSON Schema that valstorm/_tasks/schema.py writes. The zero schema allows any value.
@@ -68,7 +70,7 @@ func (s *schema) check(value jsontext.Value) error {
 	case s.Type == "object" && kind == jsontext.KindBeginObject:
 		return s.checkMembers(objectOf(value))
 	case kind == jsontext.KindString:
-		fits = s.Type == "string" && hasFormat(textOf(value), s.Format)
+		fits = s.Type == "string" && hasFormat(jsonsplit.Text(value), s.Format)
 	case kind == jsontext.KindNumber:
 		fits = s.Type == "number" || s.Format == "decimal" || s.Type == "integer" && !strings.ContainsAny(string(value), ".eE")
 	case kind == jsontext.KindTrue, kind == jsontext.KindFalse:

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 
@@ -70,6 +71,7 @@ func (r *importer) readSheet(ctx context.Context) error {
 	}
 
 	m.byField = m.orderByField()
+	m.valueFields = slices.Sorted(maps.Keys(m.values))
 	r.file.mapping = m
 
 	var size sheetSize

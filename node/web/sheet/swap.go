@@ -24,13 +24,13 @@ type columnDates struct {
 	firstSwapped string
 }
 
-// observe takes a cell with its match of yearLast, or nil.
-func (d *columnDates) observe(c cell, part []string, line int) {
+// observe takes a cell with what readYearLast has found in it.
+func (d *columnDates) observe(c cell, numbers yearLast, line int) {
 	if c.order != "" {
 		d.hasOtherCause = d.hasOtherCause || swapped(c.text) == ""
 		return
 	}
-	if part == nil {
+	if numbers.year == "" {
 		return
 	}
 
@@ -38,10 +38,10 @@ func (d *columnDates) observe(c cell, part []string, line int) {
 		d.text = fmt.Sprintf("%.60q in line %d", c.text, line)
 	}
 
-	first, _ := strconv.Atoi(part[1])  // digits
-	second, _ := strconv.Atoi(part[2]) // digits
+	first, _ := strconv.Atoi(numbers.first)   // digits
+	second, _ := strconv.Atoi(numbers.second) // digits
 	fitsBothOrders := max(first, second) <= int(time.December)
-	d.hasOtherCause = d.hasOtherCause || fitsBothOrders || c.text[len(part[1])] == '.'
+	d.hasOtherCause = d.hasOtherCause || fitsBothOrders || c.text[len(numbers.first)] == '.'
 }
 
 // swapped exchanges the day and the month of a plain date. It returns "" if the day is no month.

@@ -26,7 +26,7 @@ func (r *importer) applyTypes(row *Row, fields *object) (isConverted bool, _ err
 
 	data := object{}
 	if fields.has("data") {
-		data = objectOf(fields.get("data"))
+		data = split(fields.get("data"))
 	}
 
 	isConverted = r.convert(row, &data, runs)

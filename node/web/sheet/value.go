@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+
+	"github.com/belfryhq/belfry/node/api/jsonsplit"
 )
 
 // The words for booleans include those that Excel writes in several languages.
@@ -76,7 +78,7 @@ func (r cellReader) choice(values []jsontext.Value) (jsontext.Value, error) {
 	var similar []jsontext.Value
 
 	for _, value := range values {
-		text := cmp.Or(textOf(value), string(value))
+		text := cmp.Or(jsonsplit.Text(value), string(value))
 		if text == r.text {
 			return encode(value), nil
 		}
