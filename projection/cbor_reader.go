@@ -1,5 +1,7 @@
 package projection
 
+import "encoding/binary"
+
 // The major types of CBOR (RFC 8949, 3.1).
 const (
 	cborNegative = 1
@@ -18,16 +20,27 @@ type cborReader struct{ rest []byte }
 func (r *cborReader) head() (major byte, argument uint64) {
 	const firstWithBytes = 24 // 24 to 27 say that the argument follows in 1, 2, 4 or 8 bytes
 
-	major = r.rest[0] >> 5
-	short := r.rest[0] & 0x1f
-	r.rest = r.rest[1:]
-	if short < firstWithBytes {
-		return major, uint64(short)
+	rest := r.rest
+	major = rest[0] >> 5
+	argument = uint64(rest[0] & 0x1f)
+	size := 1
+
+	switch argument {
+	case firstWithBytes:
+		argument = uint64(rest[1])
+		size++
+	case firstWithBytes + 1:
+		argument = uint64(binary.BigEndian.Uint16(rest[1:]))
+		size += 2
+	case firstWithBytes + 2:
+		argument = uint64(binary.BigEndian.Uint32(rest[1:]))
+		size += 4
+	case firstWithBytes + 3:
+		argument = binary.BigEndian.Uint64(rest[1:])
+		size += 8
 	}
 
-	for _, b := range r.take(1 << (short - firstWithBytes)) {
-		argument = argument<<8 | uint64(b)
-	}
+	r.rest = r.rest[size:]
 	return major, argument
 }
 
@@ -57,6 +70,14 @@ func (r *cborReader) number() int64 {
 		return -1 - int64(argument)
 	}
 	return int64(argument)
+}
+
+// flag reads a bool.
+func (r *cborReader) flag() bool {
+	const cborTrue = 21
+
+	_, value := r.head()
+	return value == cborTrue
 }
 
 // bytes reads a string without copying it. It returns nil for null and for an integer.

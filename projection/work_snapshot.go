@@ -37,10 +37,7 @@ func (v *Snapshot) Work(e *Entry) work.Row {
 	case e.DueTime != 0:
 		row = v.storedWork(work.DueID(e.Trigger, e.DueTime))
 	case e.RetryOf != "" || e.Caller != "" || e.Scheduled: // it may have an Original
-		if id := v.workIDs.get(v.rows, e.ID); id != nil {
-			row.ID = string((&cborReader{rest: id}).bytes())
-		}
-		row = v.storedWork(row.ID)
+		row = v.inheritedWork(e, run)
 	case e.Repeated:
 		row = v.storedWork(run)
 	}
@@ -49,6 +46,22 @@ func (v *Snapshot) Work(e *Entry) work.Row {
 		return row.With(e.WorkRun())
 	}
 	return row
+}
+
+// inheritedWork returns the row of a job that may have an Original. A run is in only one row. Most reruns are in that of
+// their original, so a mass rerun needs no ids of work.
+func (v *Snapshot) inheritedWork(e *Entry, run string) work.Row {
+	if e.RetryOf != "" {
+		if row := v.storedWork(e.RetryOf); row.Run(run).ID != "" {
+			return row
+		}
+	}
+
+	id := run
+	if stored := v.workIDs.get(v.rows, e.ID); stored != nil {
+		id = string((&cborReader{rest: stored}).bytes())
+	}
+	return v.storedWork(id)
 }
 
 // DueWork returns the work of a due time, which may have no run.
@@ -91,23 +104,30 @@ func (v *Snapshot) storedWork(id string) work.Row {
 
 // readWorkRuns takes a fifth of the time of reflection. The keys here repeat the tags of work.Run.
 func readWorkRuns(r *cborReader) []work.Run {
+	all := string(r.rest) // one copy for all texts
+	text := func() string {
+		size := len(r.bytes())
+		end := len(all) - len(r.rest)
+		return all[end-size : end]
+	}
+
 	runs := make([]work.Run, r.length())
 	for n := range runs {
 		run := &runs[n]
 		for range r.length() {
 			switch r.number() {
 			case 1:
-				run.ID = string(r.bytes())
+				run.ID = text()
 			case 2:
 				run.Status = work.Status(r.number())
 			case 3:
-				run.RetryOf = string(r.bytes())
+				run.RetryOf = text()
 			case 4:
-				r.decode(&run.Backfill)
+				run.Backfill = r.flag()
 			case 5:
-				r.decode(&run.Try)
+				run.Try = r.flag()
 			case 6:
-				r.decode(&run.OtherUser)
+				run.OtherUser = r.flag()
 			case 7:
 				run.Created = eventlog.Time(r.number())
 			case 8:
@@ -119,7 +139,7 @@ func readWorkRuns(r *cborReader) []work.Run {
 			case 11:
 				run.Data = uint64(r.number())
 			case 12:
-				r.decode(&run.HandsOn)
+				run.HandsOn = r.flag()
 			default:
 				r.skip()
 			}

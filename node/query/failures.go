@@ -60,12 +60,15 @@ func (rd *Reader) Failures(ctx context.Context, by Caller, in api.Failures) (any
 	if err := rd.query(ctx, by, func(v *snapshot) {
 		for _, e := range v.unresolved(filter) {
 			key := failureKey{e.Target, e.FailureGroup}
-			if found[key] == nil {
-				found[key] = &failure{triggers: map[string]bool{}}
+			of := found[key]
+			if of == nil {
+				of = &failure{triggers: map[string]bool{}}
+				found[key] = of
 			}
-			found[key].add(e)
+
+			of.add(e)
 			if e.Repeated && v.works().of(e).Open().ID != "" {
-				found[key].rerunning++
+				of.rerunning++
 			}
 		}
 		shown = slices.SortedFunc(maps.Values(found), func(a, b *failure) int { return cmp.Compare(b.last.Seq, a.last.Seq) })

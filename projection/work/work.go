@@ -180,7 +180,9 @@ func (w Row) With(run Run) Row {
 
 // Without leaves out some runs.
 func (w Row) Without(match func(Run) bool) Row {
-	w.Runs = slices.DeleteFunc(slices.Clone(w.Runs), match)
+	if slices.ContainsFunc(w.Runs, match) {
+		w.Runs = slices.DeleteFunc(slices.Clone(w.Runs), match)
+	}
 	return w
 }
 
