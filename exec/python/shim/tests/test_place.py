@@ -31,6 +31,8 @@ def place_in(root, module, file):
             task(helper, generated, library)
         except ValueError as error:
             return outcome.describe_with_place(error)["place"]
+        finally:
+            _own_code.is_own_file.cache_clear()
 
 
 class Place(unittest.TestCase):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import threading
 from contextvars import ContextVar
+from functools import cached_property
 from typing import Any, Protocol
 
 from valstorm._replay import choices
@@ -92,7 +93,7 @@ class Attempt:
         self.failures = Failures(spec.get("step_tries", 1), self.choices, self.jobs.main)
         self.expiries = Expiries(self.choices, self.jobs.main)
         self.questions: dict[Job, choices.Questions] = {}  # of each job, since its last step
-        self.journaled = {key_of("step", "")}  # the keys of the stored steps, and of no step
+        self._steps = [step for step in journal if not step["name"].startswith(choices.PREFIX)]
         self._expired = 0  # timeouts in the whole run
 
         # For code that has changed:
@@ -107,14 +108,21 @@ class Attempt:
         self.main_steps = 0  # that the code has come to
         self.timed_waits = 0  # since the last of these
 
-        steps = [step for step in journal if not step["name"].startswith(choices.PREFIX)]
-        self._muted = bool(steps)
-        self._read(steps)
+        self._muted = bool(self._steps)
+        self._read(self._steps)
         self.count = len(self.stored) + len(self.optional) + len(self.canceled)  # with the steps of this attempt
+
+    @cached_property
+    def journaled(self) -> set[str]:
+        """The keys of the stored steps, and of no step. Only a run with stored timeouts needs them."""
+        return {key_of("step", name) for name in ["", *(step["name"] for step in self._steps)]}
 
     def next_stored(self) -> Message | None:
         """The step of the main thread that comes next. Callers hold Steps.lock, since threads take their steps."""
-        return next((step for step in self.stored.values() if not step.get("thread")), None)
+        for step in self.stored.values():
+            if not step.get("thread"):
+                return step
+        return None
 
     def end_of_journal(self) -> Place:
         return Place(len(self.positions), self.finished)
@@ -147,9 +155,10 @@ class Attempt:
         if self.outer():
             return []
 
-        if questions := self.questions.pop(self.jobs.current(), None):
+        job = self.jobs.current()
+        if questions := self.questions.pop(job, None):
             questions.close()
-        return list(self.jobs.come_to(step).lineage())
+        return self.jobs.come_to(job, step)
 
     def next_name(self, name: str) -> tuple[str, int]:
         """The name that a step gets in this run, and its number. `names` has the last number of each name, so a replay
@@ -242,7 +251,6 @@ class Attempt:
 
     def _read(self, steps: list[Message]) -> None:
         """Gives each step its turn, and each expired timeout one after the step that it has followed."""
-        self.journaled.update(key_of("step", step["name"]) for step in steps)
         timeouts: dict[str, list[str]] = {}
         for topic, choice in sorted(self.choices.stored.items(), key=lambda pair: pair[1].get("expired", 0)):
             if choice.get("expired") and self.stored_timeout(topic):
@@ -251,7 +259,7 @@ class Attempt:
 
         for step in [{"name": ""}, *steps]:
             name = step["name"]
-            key = key_of("step", name)
+            key = key_of("step", name) if timeouts or self.expiries.optional else ""  # only these have keys
             if name.startswith(OLD_TIMEOUT) and step.get("thread"):
                 self.old_timeouts[name] = self.order.stored
             elif step.get("error", {}).get("type") == CANCELED["type"]:

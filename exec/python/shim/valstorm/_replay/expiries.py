@@ -9,7 +9,7 @@ from typing import Any, Iterator, TypedDict
 
 from valstorm._replay.choices import Choices, Topics
 from valstorm._replay.jobs import Job, key_of
-from valstorm._replay.uses import Use, name_of, site_of
+from valstorm._replay.uses import NO_USE, Use, name_of, site_of
 from valstorm._retry import Snooze
 
 # Topics of choices, by the keys of steps.
@@ -60,7 +60,7 @@ class Expiries:
     def use_of(self, kind: str, name: str, function: Any, given: dict[str, Any], fingerprint: int) -> Use:
         """Describes the step to which the caller has come. A run without expired timeouts pays nothing for it."""
         if not self._timeouts and not self.optional:
-            return Use()
+            return NO_USE
 
         handler = next((expiry["topic"] for expiry in self._causes(sys.exc_info()[1])), "")
         site = site_of(function, given) if handler or self.optional else ""

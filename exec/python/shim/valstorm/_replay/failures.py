@@ -53,7 +53,8 @@ class Failures:
         return [{**step, "error": CANCELED} for _, step in taken]
 
     def note_main_step(self) -> None:
-        self._caught.update(failure.step for failure in _step_failures(sys.exc_info()[1]))
+        if handled := sys.exc_info()[1]:
+            self._caught.update(failure.step for failure in _step_failures(handled))
 
     def note_exception(self, error: BaseException) -> None:
         """Call it if execute has raised. It tells a rerun that a failure was never caught, even if the main thread has

@@ -20,6 +20,9 @@ _PLAIN = (str, bytes, int, float, list, tuple, set, frozenset, dict, type(None))
 def identity_of(value: Any) -> Any:
     """Returns plain data, or UNKNOWN. A row counts by its primary key, since its step may change the other fields."""
     kind = type(value)
+    if kind is not str and kind in _PLAIN:  # most values; is_of is slow
+        return value
+
     if issubclass(kind, Enum):
         return value._name_
     if kind is str or is_of(value, "pathlib", "PurePath"):

@@ -60,20 +60,24 @@ def given(function: Callable[..., Any], args: Any, kwargs: Any, variables: bool)
 
 def fingerprint(values: dict[str, Any]) -> int:
     """Has the sum of the values' checksums, and that sum weighted by their places. 0 if there are no values."""
-    checksums = [checksum(value, _itself) for value in values.values()]
-    weighted = sum(place * one for place, one in enumerate(checksums, 1))
-    return FINGERPRINT | sum(checksums) % PRIME << 16 | weighted % PRIME if values else 0
+    total = 0
+    weighted = 0
+    for place, value in enumerate(values.values(), 1):
+        one = checksum(value, _itself)
+        total += one
+        weighted += place * one
+    return FINGERPRINT | total % PRIME << 16 | weighted % PRIME if values else 0
 
 
 def changed(values: dict[str, Any], now: int, stored: int) -> str:
     """Names what differs from a stored fingerprint, or "". The changes of its sums tell the place of one value."""
-    if stored >> 32 != 1 or not values:
+    if now == stored or stored >> 32 != 1 or not values:
         return ""
 
     total = (now >> 16) - (stored >> 16)
     weighted = now % (1 << 16) - stored % (1 << 16)
     names = (name for place, name in enumerate(values, 1) if (place * total - weighted) % PRIME == 0)
-    return "" if now == stored else next(names, "two or more of " + ", ".join(values))
+    return next(names, "two or more of " + ", ".join(values))
 
 
 def checksum(value: Any, form: Form) -> int:

@@ -32,8 +32,8 @@ class Job:
         self.origin = parent.next_key("job " + name) if parent else name  # says where it was started
         self.key = self.origin  # that of its first step, once it has one: code may start jobs in any order
 
-        self.position = self.origin  # the key of the last step that the job itself has come to
-        self.after: str = parent.after if parent else name  # the same, or else of the last step before its start
+        self.step: str | None = None  # the last one that the job itself has come to
+        self._started_after: str = parent.after if parent else name
         self.counts: dict[str, Iterator[int]] = {}
 
         self.last = 0  # the number of its last stored step
@@ -41,12 +41,22 @@ class Job:
         self.is_over = False  # it has failed, and only waits for the steps of its tasks
         self.reported_to: set[Job] = set()  # these know that it is done
 
-    def lineage(self) -> Iterator[Job]:
+    @property
+    def position(self) -> str:
+        """The key of `step`, or else `origin`. Most steps never need their key."""
+        return self.origin if self.step is None else key_of("position", self.step)
+
+    @property
+    def after(self) -> str:
+        """The key of `step`, or else of the last step before the job's start."""
+        return self._started_after if self.step is None else self.position
+
+    def lineage(self) -> list[Job]:
         """This job, and those that have started it."""
-        job: Job | None = self
-        while job:
-            yield job
-            job = job.parent
+        jobs = [self]
+        while parent := jobs[-1].parent:
+            jobs.append(parent)
+        return jobs
 
     def next_key(self, kind: str) -> str:
         """Numbers things of one kind since the last step. A replay that counts differently recovers there."""
@@ -76,16 +86,15 @@ class Jobs:
         task = asyncio.current_task() if asyncio._get_running_loop() else None
         return self.of(task, thread) if task else thread
 
-    def come_to(self, step: str) -> Job:
-        """Notes that the caller has come to a step, and returns its job."""
-        current = self.current()
-        current.position = key_of("position", step)
-        current.after = current.position
+    def come_to(self, current: Job, step: str) -> list[Job]:
+        """Notes that a job has come to a step, and returns its lineage."""
+        current.step = step
         current.counts = {}
 
-        for job in current.lineage():
+        lineage = current.lineage()
+        for job in lineage:
             if job.parent:
                 key = key_of("step", step, job.depth)
                 self.by_step[key] = job
                 job.key = job.key if is_of_step(job.key) else key
-        return current
+        return lineage

@@ -35,12 +35,14 @@ class Pause(threading.Condition):
             self.notify()
 
     def block(self, pauses: Pauses) -> None:
-        with closing(pauses):
+        try:
             for seconds in pauses:
                 with self:
                     if not self._woken:
                         self.wait(seconds)
                     self._woken = False
+        finally:
+            pauses.close()
 
     async def suspend(self, pauses: Generator[float | None, None, object]) -> None:
         loop = asyncio.get_running_loop()

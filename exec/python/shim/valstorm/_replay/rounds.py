@@ -6,20 +6,16 @@ that all rounds share, such as a token, may change. So may any argument, if a fo
 
 from __future__ import annotations
 
-import sys
 from functools import partial
-from itertools import takewhile
 from types import FrameType, FunctionType, MethodType
 from typing import Any
 
-from valstorm._attempt import is_call
-from valstorm._frames import stack
-from valstorm._own_code import is_own_file
 from valstorm._replay import inputs
 from valstorm._replay.elements import elements_of, with_parts
 from valstorm._replay.failures import Message
 from valstorm._replay.identity import UNKNOWN, id_of, identity_of
 from valstorm._replay.matching import callee_of
+from valstorm._replay.uses import own_frames
 from valstorm._run import run
 
 Loops = list[tuple[FrameType, Message]]  # the user's frames from the outermost on, with the variables of their loops
@@ -33,7 +29,7 @@ _IS = " is "  # joins an argument and the loop's element that it gets, as in "1 
 _FIELD = "/"  # joins an argument and the number of a field
 _LOOP = "for"  # the name of the checksum of the loops' elements; no parameter can have it
 
-_COUNTERS = ("range", "count")  # their numbers are positions, which stay the same while a list shifts
+_COUNTERS = {"range", "count"}  # their numbers are positions, which stay the same while a list shifts
 
 SHIFTED = (
     'the finished %s "%s" of a loop now gets another value for %s, so it may have done the work of another round: '
@@ -45,8 +41,8 @@ class Round:
     """A step of the main thread, as a possible round of a loop. Create it where the code has come to the step."""
 
     def __init__(self, name: str, function: Any, given: Message, stored: Message | None) -> None:
-        frames = _own_frames()
-        self.site = (name, *((frame.f_code, frame.f_lineno) for frame in frames))
+        frames = own_frames()
+        self.site = (name, *[(frame.f_code, frame.f_lineno) for frame in frames])
 
         self._stored = stored or {}
         self._values = _arguments(function, given)
@@ -64,6 +60,8 @@ class Round:
         if self._loop is not None:
             self.checksums[_LOOP] = self._loop
 
+        self._is_changed = bool(stored) and self.checksums != self._stored.get("checksums", {})
+
     def shifted(self, before: Round | None) -> str:
         """Describes a finished step that belongs to another round, or returns "". `before` has the same site."""
         if "began_earlier" in run._spec:  # a run from 0.7.0 ends as it would have
@@ -72,15 +70,17 @@ class Round:
             self._is_unchecked = True
             return ""
 
-        if not self._has_same_element() and (reason := self._describe(set(self._elements))):
+        if self._is_changed and not self._has_same_element() and (reason := self._describe(set(self._elements))):
             return reason
         if before is None:
             return ""
 
         self._earlier_loops = before._earlier_loops
         self._earlier_loops.add(before._loop)
-        is_repeated = self._loop in self._earlier_loops  # so another loop, such as a while loop, chooses the work
+        if not self._is_changed and not before._is_changed:
+            return ""
 
+        is_repeated = self._loop in self._earlier_loops  # so another loop, such as a while loop, chooses the work
         varying = {name for name in self.checksums if name != _LOOP and self._differs_from(before, name)}
         suspects = [one for one in (before, self) if is_repeated or not one._has_same_element()]
         return next(filter(None, (one._describe(varying) for one in suspects)), "")
@@ -101,11 +101,6 @@ class Round:
                 shown = name.partition(_IS)[2] or "argument " + name.partition(_FIELD)[0]
                 return SHIFTED % (self._stored["kind"], self._stored["name"], shown)
         return ""
-
-
-def _own_frames() -> list[FrameType]:
-    frames = takewhile(lambda frame: not is_call(frame), stack(sys._getframe(1)))
-    return [frame for frame in frames if is_own_file(frame.f_code.co_filename)]
 
 
 def _arguments(function: Any, given: Message) -> Message:
@@ -135,7 +130,7 @@ def _with_fields(values: Message) -> Message:
     """Splits each small dict into its keys and its fields, since a request may have a page beside a fresh token."""
     split = dict(values)
     for name, value in values.items():
-        fields = value.copy() if type(value) is dict and len(value) <= FIELDS_MAX else {}
+        fields = value.copy() if type(value) is dict and len(value) <= FIELDS_MAX else None
         if fields and all(type(key) is str for key in fields):
             split[name] = sorted(fields)
             split.update((name + _FIELD + str(number), fields[key]) for number, key in enumerate(split[name]))
@@ -164,9 +159,8 @@ def _checksum_of_elements(loops: Loops) -> int | None:
     """None unless the elements of the enclosing for loops say which work a round does."""
     identities: list[Any] = []
     for frame, elements in loops:
-        found = [identity_of(element) if id_of(element) is UNKNOWN else id_of(element) for element in elements.values()]
-        may_count = any(counter in frame.f_code.co_names for counter in _COUNTERS)
-        is_position = may_count and any(type(element) is int for element in elements.values())
+        found = [identity_of(one) if (key := id_of(one)) is UNKNOWN else key for one in elements.values()]
+        is_position = int in map(type, elements.values()) and not _COUNTERS.isdisjoint(frame.f_code.co_names)
         if is_position or any(identity is UNKNOWN for identity in found):
             return None
         identities += found

@@ -39,6 +39,7 @@ class Steps:
         self.worker = worker
         self.loops = loops
         self.thread = threading.current_thread()  # it calls execute; not its number, which gevent changes
+        self.pause = Pause()  # that of this thread; a new one would be a tenth of the time of a stored step
         self.lock = threading.Condition()
         self.storage = Storage(worker, self.lock, self._fail)
         self.attempt: Attempt | None = None  # None until the code uses steps
@@ -395,7 +396,7 @@ class Steps:
 
     def _block(self, attempt: Attempt, pauses: Callable[[Pause], Pauses]) -> None:
         """A call without await must not block the tasks whose turns come before it, so it only gives up its turn."""
-        pause = Pause()
+        pause = self.pause if self.pause.thread is threading.current_thread() else Pause()
         waits = pauses(pause)
         if asyncio._get_running_loop():
             next(waits, None)
@@ -404,12 +405,12 @@ class Steps:
             pause.block(waits)
 
     def _turn(self, work: Work, pause: Pause) -> Pauses:
-        attempt = work.attempt
+        turn = work.attempt.turns[work.name]
         for job in work.jobs:
-            job.last = max(job.last, attempt.turns[work.name])
+            job.last = max(job.last, turn)
             job.new_steps.discard(work)
 
-        yield from attempt.order.turn(attempt.turns[work.name], pause)
+        yield from work.attempt.order.turn(turn, pause)
         work.note_return()
 
     async def _end_tasks(self) -> None:

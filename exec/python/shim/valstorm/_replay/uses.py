@@ -5,12 +5,11 @@ from __future__ import annotations
 import json
 import sys
 from functools import partial
-from itertools import takewhile
-from types import CodeType, FunctionType, MethodType
+from types import CodeType, FrameType, FunctionType, MethodType
 from typing import Any, NamedTuple
 
 from valstorm._attempt import is_call
-from valstorm._frames import stack
+from valstorm._frames import caller_of
 from valstorm._own_code import is_own_file
 from valstorm._replay.jobs import key_of
 
@@ -21,6 +20,9 @@ class Use(NamedTuple):
     call: str = ""  # a checksum of the function and its arguments; "" if no timeout can have changed them
     handler: str = ""  # the topic of the timeout in whose except or finally block the step is
     site: str = ""  # see site_of
+
+
+NO_USE = Use()
 
 
 def name_of(function: Any) -> str:
@@ -40,9 +42,19 @@ def site_of(function: Any, given: dict[str, Any]) -> str:
     if not isinstance(function, MethodType) and _is_json(given):
         return ""
 
-    frames = takewhile(lambda frame: not is_call(frame), stack(sys._getframe(1)))
-    own = (frame for frame in frames if is_own_file(frame.f_code.co_filename))
-    return key_of("lines", *(frame.f_lineno - frame.f_code.co_firstlineno for frame in own))
+    return key_of("lines", *(frame.f_lineno - frame.f_code.co_firstlineno for frame in own_frames()))
+
+
+def own_frames() -> list[FrameType]:
+    """The frames of the user's code between the caller and the call of the job, the innermost first."""
+    frames = []
+
+    frame: FrameType | None = sys._getframe(1)
+    while frame and not is_call(frame):
+        if is_own_file(frame.f_code.co_filename):
+            frames.append(frame)
+        frame = caller_of(frame)
+    return frames
 
 
 def _is_json(given: dict[str, Any]) -> bool:
