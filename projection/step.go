@@ -76,17 +76,18 @@ func (s *State) insertKeptSteps(job *Job, steps []eventlog.RunStep) {
 // Steps lists the steps that a job has ended, in their order. Their contents are read-only. See also HasJournal.
 func (s *State) Steps(job *Job) []Step {
 	steps := make([]Step, job.Progress().Steps)
-	stored := false
+	inMemory := make([]bool, len(steps))
 	for n := range steps {
-		r := s.steps.cached(numberedKey(job.ID, n+1))
-		if stored = stored || r == nil; r != nil {
+		if r := s.steps.cached(numberedKey(job.ID, n+1)); r != nil {
 			steps[n] = r.value
+			inMemory[n] = true
 		}
 	}
-	if stored {
+
+	if slices.Contains(inMemory, false) {
 		prefix := prefixStep + job.ID + "/"
 		for key, encoded := range scan(s.backing.rows, prefix, prefixStep+numberedKey(job.ID, len(steps)+1)) {
-			if n, _ := strconv.Atoi(string(key[len(prefix):])); s.steps.cached(numberedKey(job.ID, n)) == nil { // else a cut may have deleted it
+			if n, _ := strconv.Atoi(string(key[len(prefix):])); !inMemory[n-1] { // else a cut may have deleted it
 				steps[n-1] = s.steps.decode(encoded)
 			}
 		}

@@ -2,8 +2,8 @@ package projection
 
 import (
 	"encoding/binary"
-	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/belfryhq/belfry/eventlog"
 )
@@ -25,7 +25,12 @@ type Version struct {
 }
 
 // numberedKey orders the rows of one owner by their numbers.
-func numberedKey(owner string, number int) string { return fmt.Sprintf("%s/%010d", owner, number) }
+func numberedKey(owner string, number int) string {
+	const zeros = "0000000000"
+
+	digits := strconv.Itoa(number) // each attempt needs the keys of all its steps, and fmt is slow
+	return owner + "/" + zeros[min(len(digits), len(zeros)):] + digits
+}
 
 // versionOf returns the version that a record has. It is zero for other kinds, and for nil.
 func versionOf(r Record) Version {
