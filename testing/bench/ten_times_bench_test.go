@@ -48,6 +48,10 @@ func dataSets() []dataSet {
 			{name: "preview-xlsx", use: previewOf(workbookFile), rounds: 5},
 			{name: "create-many", use: createRows},
 		}},
+		{"items", 10_000, fillItems, []feature{
+			{name: "update-many", use: moveItems},
+			{name: "cancel-many", use: cancelItems},
+		}},
 		{"waits", 100, fillWaits, []feature{{name: "one-run", use: runWaits}}},
 		{"groups", 1_000, fillGroups, []feature{{name: "drain", use: drainGroups}}},
 	}

@@ -144,6 +144,18 @@ func createRows(b *testing.B, s *sizedNode) {
 	mustAsk(b, s.Conn(), "item.count", `{}`, counted(s.size))
 }
 
+func fillItems(b *testing.B, s *sizedNode) {
+	createAll(b, s.Conn(), "reminder", "f", s.size, at(time.Now().AddDate(1, 0, 0), s.size))
+}
+
+func moveItems(b *testing.B, s *sizedNode) {
+	mustContain(b, s.command(b, "item", "update-many", "--function", "f", "--by", "1h", "--yes"), fmt.Sprint("moved ", s.size), 1)
+}
+
+func cancelItems(b *testing.B, s *sizedNode) {
+	mustContain(b, s.command(b, "item", "cancel-many", "--function", "f", "--yes"), fmt.Sprint("canceled ", s.size), 1)
+}
+
 func fillWaits(b *testing.B, s *sizedNode) {
 	mustAsk(b, s.Conn(), "function.create", fmt.Sprintf(`{"name":"steps","code":%q}`, stepsCode), `"id"`)
 	s.command(b, "function", "run", "steps", "--data", `{"waits":1}`, "--wait") // starts a worker
