@@ -3,6 +3,7 @@ package service
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -68,11 +69,19 @@ func (ch *changer) inBulk(ctx context.Context, r *request, dryRun bool, until ui
 	return r.callerError(err)
 }
 
-// bulkChange is a change with one event for each record, which each request selects again.
+// bulkChange is a change with one event for each record.
 type bulkChange interface {
 	// selected lists what matched at the commit until and is not changed yet.
 	selected(ctx context.Context, b *bulk) (query.Found, error)
 	commandFor(query.Selected) command.Command
+	// checksRevisions says that a command fails if its record has changed. Only then may a selection outlast its request.
+	checksRevisions() bool
+}
+
+// backlog is what a request has selected, and has had no time for.
+type backlog struct {
+	matched int // as the request has responded
+	left    []query.Selected
 }
 
 // carryOut changes what matches, until the time is over. It counts the events with the request's id, so a duplicate
@@ -83,21 +92,35 @@ func (b *bulk) carryOut(ctx context.Context, of bulkChange) (matched, changed in
 	}
 	changed = b.tally.events
 
+	if len(b.backlog.left) > 0 { // a selection would read all that the change has moved so far
+		matched, total, err := b.workOff(ctx, of, b.backlog)
+		if err != nil || total > changed { // clients stop after a request without progress
+			return matched, total, err
+		}
+	}
+
 	found, err := of.selected(ctx, b)
 	if changed > 0 && api.Is(err, api.NotFound) {
 		err = nil // the function was deleted after the first time
 	}
 
-	left := found.First
 	matched = changed + found.Count
-	if err != nil || b.dryRun || len(left) == 0 {
+	if err != nil || b.dryRun || len(found.First) == 0 {
 		return matched, changed, err
 	}
+	return b.workOff(ctx, of, backlog{matched: matched, left: found.First})
+}
 
-	for more := true; more; more = len(left) > 0 && time.Now().Before(lastStart(ctx)) {
-		commands := make([]command.Command, min(bulkChunk, len(left)))
+// workOff changes records until the time is over. It keeps the rest for a duplicate, unless a refusal shows that the
+// selection is out of date.
+func (b *bulk) workOff(ctx context.Context, of bulkChange, work backlog) (matched, changed int, _ error) {
+	b.backlog = backlog{}
+	mayKeep := of.checksRevisions()
+
+	for more := true; more; more = len(work.left) > 0 && time.Now().Before(lastStart(ctx)) {
+		commands := make([]command.Command, min(bulkChunk, len(work.left)))
 		for n := range commands {
-			commands[n] = of.commandFor(left[n])
+			commands[n] = of.commandFor(work.left[n])
 		}
 
 		results, err := b.store(ctx, commands)
@@ -107,11 +130,17 @@ func (b *bulk) carryOut(ctx context.Context, of bulkChange) (matched, changed in
 		if results == nil {
 			break
 		}
-		left = left[len(results):]
+
+		work.left = work.left[len(results):]
+		mayKeep = mayKeep && !slices.ContainsFunc(results, func(r scheduler.Result) bool { return r.Err != nil })
 	}
 
-	err = b.tally.update(ctx, b.changer, b.r)
-	return matched, b.tally.events, err
+	if mayKeep {
+		b.backlog = work
+	}
+
+	err := b.tally.update(ctx, b.changer, b.r)
+	return work.matched, b.tally.events, err
 }
 
 // store decides the first commands, as many as the time allows, and returns their results. It returns none if the disk has

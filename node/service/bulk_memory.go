@@ -21,9 +21,10 @@ const (
 // bulkMemory is what a bulk change has learned in its earlier requests. Without it, each duplicate would read all that the
 // change has selected and done. It is only a cache: a node that has none reads the log and the store.
 type bulkMemory struct {
-	until  uint64 // the last commit that the change covers; 0 before the first look
-	tally  tally
-	reruns *rerunPlan // nil unless a run.retry_many has begun to select
+	until   uint64 // the last commit that the change covers; 0 before the first look
+	tally   tally
+	backlog backlog
+	reruns  *rerunPlan // nil unless a run.retry_many has begun to select
 
 	key    bulkKey
 	ctx    context.Context //nolint:containedctx // it ends when the node forgets the change

@@ -115,6 +115,26 @@ func TestARepeatedUpdateManyGoesOn(t *testing.T) {
 	})
 }
 
+// Between two requests, others edit an item that the first one has selected, and move one out of the filter.
+func TestAnUpdateManyNoticesChangesBetweenItsRequests(t *testing.T) {
+	setting.Long(t)
+	synctest.Test(t, func(t *testing.T) {
+		c := newSlowCluster(t)
+		defer c.stop()
+
+		const move = `{"name":"late","set":{"by":"1d"}}`
+		c.wantAnswer("b", "item.update_many", "once", move, `{"matched":2500,"updated":2000}`)
+
+		c.must("a", "item.update", "", `{"id":"sci_l000000000000000001600","priority":1}`)
+		c.must("a", "item.update", "", `{"id":"sci_l000000000000000001601","name":"spared"}`)
+		c.wantAnswer("b", "item.update_many", "once", move, `{"matched":2500,"updated":2498}`)
+		c.wantAnswer("b", "item.update_many", "once", move, `{"matched":2499,"updated":2499}`)
+
+		c.wantAnswer("b", "item.count", "", `{"due_after":"2000-01-02T00:00:00Z","due_before":"2000-01-02T02:00:00Z"}`, `{"count":2499}`)
+		c.checkLog()
+	})
+}
+
 // Somebody cancels a matching item first. cancel_many does not count it as canceled.
 func TestCancelManyCountsOnlyItsOwnItems(t *testing.T) {
 	setting.Long(t)

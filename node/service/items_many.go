@@ -33,7 +33,7 @@ func (h *items) updateMany(ctx context.Context, r *request, in api.UpdateMany) (
 		return nil, err
 	}
 	matched, changed, err := h.changeMany(ctx, &itemChange{
-		items: h, r: r, dryRun: in.DryRun, filter: in.ItemFilter,
+		items: h, r: r, dryRun: in.DryRun, filter: in.ItemFilter, hasRevisions: true,
 		applies: func(job *projection.Job, zone func() string, caller *projection.User) bool {
 			return job.FirstClaimed == 0 && shift.Moves(job.RunDateTime, zone) && access.ActsFor(caller, job.Runner)
 		},
@@ -74,6 +74,8 @@ type itemChange struct {
 	r      *request
 	dryRun bool
 	filter api.ItemFilter
+	// hasRevisions is bulkChange.checksRevisions.
+	hasRevisions bool
 	// applies leaves out items that the change does not concern.
 	applies func(job *projection.Job, zone func() string, caller *projection.User) bool
 	command func(query.Selected) command.Command
@@ -112,3 +114,5 @@ func (c *itemChange) selected(ctx context.Context, b *bulk) (query.Found, error)
 }
 
 func (c *itemChange) commandFor(of query.Selected) command.Command { return c.command(of) }
+
+func (c *itemChange) checksRevisions() bool { return c.hasRevisions }
