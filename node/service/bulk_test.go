@@ -135,6 +135,47 @@ func TestAnUpdateManyNoticesChangesBetweenItsRequests(t *testing.T) {
 	})
 }
 
+// Between two requests, somebody creates more than a chunk of items, and moves all items. More than a chunk of the old ones
+// is left for the first change. It ends only when it has moved these, and it moves no new one.
+func TestAnUpdateManyFinishesAfterAnotherHasMovedItsItems(t *testing.T) {
+	setting.Long(t)
+	synctest.Test(t, func(t *testing.T) {
+		c := newSlowCluster(t)
+		defer c.stop()
+		c.createItems("also late", 600)
+
+		const move = `{"name":"late","set":{"by":"1d"}}`
+		c.wantAnswer("b", "item.update_many", "once", move, `{"matched":3100,"updated":2000}`)
+
+		c.createItems("new and late", 1001)
+		c.finishUpdateMany("other", `{"name":"late","set":{"by":"2d"}}`)
+
+		if got := c.finishUpdateMany("once", move); got.Matched != 3100 || got.Updated != 3100 {
+			t.Errorf("the first change ends with %+v, want 3100 of 3100", got)
+		}
+		c.wantAnswer("b", "item.count", "", `{"due_after":"2000-01-04T00:00:00Z","due_before":"2000-01-04T02:00:00Z"}`, `{"count":3100}`)
+		c.wantAnswer("b", "item.count", "", `{"due_before":"2000-01-04T00:00:00Z"}`, `{"count":1001}`)
+	})
+}
+
+// finishUpdateMany repeats a request as clients do: while items are left, and it makes progress.
+func (c *testCluster) finishUpdateMany(id, body string) (total api.UpdatedMany) {
+	c.t.Helper()
+
+	for {
+		before := total.Updated
+
+		answer, err := c.ask("b", "item.update_many", id, body)
+		if err != nil || json.Unmarshal(answer, &total) != nil {
+			c.t.Fatalf("item.update_many %s answers %s, %v", body, answer, err)
+		}
+
+		if total.Updated == total.Matched || total.Updated == before {
+			return total
+		}
+	}
+}
+
 // Somebody cancels a matching item first. cancel_many does not count it as canceled.
 func TestCancelManyCountsOnlyItsOwnItems(t *testing.T) {
 	setting.Long(t)

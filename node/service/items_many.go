@@ -84,33 +84,65 @@ type itemChange struct {
 // selected lists the newest items first. It leaves out what was created after the commit until, and what the request has
 // changed already.
 func (c *itemChange) selected(ctx context.Context, b *bulk) (query.Found, error) {
-	until := b.until
 	rd, by := c.items.reader, c.r.caller()
 	var caller *projection.User
 	if err := rd.Read(ctx, by, func(st *projection.State) { caller = st.UserByRef(c.r.user, true) }); err != nil {
 		return query.Found{}, err
 	}
-	var later []projection.Job // changed by others after the commit until
+
+	var later laterItems
 	found, err := rd.EachQueued(ctx, by, c.filter, c.dryRun, func(job *projection.Job, zone func() string) bool {
 		applies := c.applies(job, zone, caller)
-		old := job.Seq <= until || c.dryRun
-		if applies && !old && job.Revision > 1 && !b.tally.subjects[job.ID] && len(later) < bulkChunk { // the rest comes next time
-			later = append(later, *job)
+		old := job.Seq <= b.until || c.dryRun
+		if applies && !old && job.Revision > 1 && !b.tally.subjects[job.ID] {
+			later.add(job)
 		}
 		return applies && old
 	})
-	for _, job := range later { // only the log knows whether it existed before
-		events, seqs, err := rd.HistoryUpTo(ctx, job.ID, uint64(job.Revision), job.Seq)
-		if api.Is(err, api.NotFound) { // it has ended with history
-			continue
-		} else if err != nil {
-			return found, err
-		}
-		if seqs[0] <= until && !slices.ContainsFunc(events, func(e eventlog.Event) bool { return e.Cause == c.r.cause }) {
+	if err != nil {
+		return found, err
+	}
+
+	err = c.addExisting(ctx, &found, later, b.until)
+	return found, err
+}
+
+// laterItems are those that others have changed after the last commit that a bulk change covers. Only the log knows whether
+// one existed before, so a request looks at no more than bulkChunk.
+type laterItems struct {
+	oldest    []projection.Job
+	postponed int // the newer ones
+}
+
+// add takes the newest items first.
+func (l *laterItems) add(job *projection.Job) {
+	l.oldest = append(l.oldest, *job)
+
+	if len(l.oldest) > bulkChunk {
+		l.oldest = l.oldest[1:]
+		l.postponed++
+	}
+}
+
+// addExisting adds the items that existed at the commit until. It also counts the postponed ones if they may have existed,
+// since the caller would else take the change for finished.
+func (c *itemChange) addExisting(ctx context.Context, found *query.Found, later laterItems, until uint64) error {
+	for _, job := range later.oldest {
+		events, seqs, err := c.items.reader.HistoryUpTo(ctx, job.ID, uint64(job.Revision), job.Seq)
+
+		switch {
+		case api.Is(err, api.NotFound): // it has ended with history
+		case err != nil:
+			return err
+		case seqs[0] > until:
+			later.postponed = 0 // they are newer still
+		case !slices.ContainsFunc(events, func(e eventlog.Event) bool { return e.Cause == c.r.cause }):
 			found.Add(&job)
 		}
 	}
-	return found, err
+
+	found.Count += later.postponed
+	return nil
 }
 
 func (c *itemChange) commandFor(of query.Selected) command.Command { return c.command(of) }
