@@ -37,8 +37,9 @@ func InMemory() Dir { return Dir{FS: vfs.NewMem(), Path: "state"} }
 const (
 	defaultMemory = 48 << 20
 	// memTablesMax is how many tables share that memory, and may wait for the disk before Save does. One table becomes one
-	// file. A start after a crash folds about as much again.
-	memTablesMax = 12
+	// file. A start after a crash folds about as much again. Tables of 4 MiB make a burst a tenth slower, and those of 8 MiB
+	// make a small node a fifth larger.
+	memTablesMax = 8
 	// blockBytes is how much is read and checked at once: about 40 jobs, or 100 index rows.
 	blockBytes = 16 << 10
 	// roomBytes is how much free space ends the wait on a full disk, and roomEvery how often the store looks.
