@@ -3,6 +3,7 @@ package python_test
 import (
 	"context"
 	"encoding/json/jsontext"
+	"slices"
 	"strings"
 	"testing"
 
@@ -92,9 +93,15 @@ def execute(current_user, hang=False):
 // cancelOnceBegun runs a body inside a try with this finally. It cancels the run when that has begun.
 func cancelOnceBegun(t *testing.T, finally string, do exec.Callbacks) (outcome wire.Outcome, output []string) {
 	t.Helper()
-	r := open(t, python.Config{StopMax: 1})
 	j := job(t, execute("import time, valstorm\ntry:\n    print('begun')\n    time.sleep(1000)\nfinally:\n    "+finally))
 	j.KillAfterMS = 2 * wait.Timeout.Milliseconds()
+	return cancelAtOutput(t, j, do)
+}
+
+// cancelAtOutput cancels a run when it has printed a line.
+func cancelAtOutput(t *testing.T, j *testRun, do exec.Callbacks) (outcome wire.Outcome, output []string) {
+	t.Helper()
+	r := open(t, python.Config{StopMax: 1})
 
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
@@ -116,6 +123,42 @@ func TestCodeMayCleanUpAndScheduleUntilKillAfter(t *testing.T) {
 	outcome, output := cancelOnceBegun(t, "time.sleep(0.1); valstorm.schedule('f', after=1); print('cleaned up')", exec.Callbacks{Schedule: schedule})
 	if outcome.Kind != wire.Canceled || outcome.Stopped != wire.StoppedAsked || len(output) != 2 {
 		t.Errorf("got %s, %s and the output %q, want a canceled run that has cleaned up", outcome.Kind, outcome.Stopped, output)
+	}
+}
+
+// Python drops an exception that leaves a finalizer, and libraries catch all exceptions while they set themselves up.
+func TestACancelThatWasSwallowedStillEndsTheRun(t *testing.T) {
+	t.Parallel()
+	const top = `import time, valstorm, weakref
+def hang(*ignored):
+    print("hangs")
+    while True: time.sleep(0.01)
+def swallow():
+    try: hang()
+    except BaseException: pass
+class Plain: pass
+class Slow: __del__ = hang
+`
+	const begins = "\ndef execute(current_user):\n    print('begins')\n"
+	const continues = "\n    for _ in range(1000): time.sleep(0.01)\n    print('ends')\n"
+
+	for name, code := range map[string]string{
+		"by the top level":        "swallow()" + begins,
+		"by a hook":               "valstorm.before_run(swallow)" + begins,
+		"by __del__":              "def execute(current_user):\n    Slow()" + continues,
+		"by a weakref's callback": "def execute(current_user):\n    kept = weakref.ref(Plain(), hang)" + continues,
+		"by __del__, twice":       "def execute(current_user):\n    Slow()\n    Slow()" + continues,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			j := job(t, top+code)
+			j.KillAfterMS = 2 * wait.Timeout.Milliseconds()
+
+			outcome, output := cancelAtOutput(t, j, exec.Callbacks{})
+			if got := slices.Compact(output); outcome.Kind != wire.Canceled || !slices.Equal(got, []string{"hangs"}) {
+				t.Errorf("got %s and the output %q, want a canceled run that has only hung", outcome.Kind, got)
+			}
+		})
 	}
 }
 

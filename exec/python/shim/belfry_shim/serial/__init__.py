@@ -11,5 +11,6 @@ kept_loop     which tasks of a kept worker end with their run
 kept_threads  to which run the threads of a kept worker belong
 room          notices when a kept worker nears a limit
 enclosed      would the code notice an exception?
+dropped       notices an exception that a finalizer has lost
 cleanup       would a wait skip a finally or a with?
 """

@@ -26,6 +26,7 @@ from belfry_shim.reporting import tracing
 from belfry_shim.reporting.capture import NoInput
 from belfry_shim.reporting.progress import Reporter, Timer
 from belfry_shim.reset import spawned
+from belfry_shim.serial.dropped import watched
 from belfry_shim.serial.enqueuer import Enqueuer
 from belfry_shim.serial.event_loop import loop_is_busy
 
@@ -91,6 +92,15 @@ class Worker:
             if self.stop is TimedOut:
                 self.stopped_in_step = bool(self.steps.attempt and self.steps.attempt.working)
                 self.last_stacks.record(frame, [loop for loop, _ in self.life.loop.loops.all])
+            raise watched(self.stop(self.stop.__doc__), self.allow_stop)
+
+    def allow_stop(self):
+        self.calling = True
+
+    def end_if_told(self):
+        """Keeps code from beginning. The top level, a library or a hook may have caught the first exception."""
+        if self.stop is not None:
+            self.calling = False
             raise self.stop(self.stop.__doc__)
 
     def serve(self):
@@ -177,9 +187,8 @@ class Worker:
         result = None
         done = {}
         try:
-            self.calling = True
-            if self.stop is not None:
-                raise self.stop(self.stop.__doc__)
+            self.allow_stop()
+            self.end_if_told()
             is_renewed = self.prepare()
             self.context = self.life.new_context()
             result = self.context.run(self.call, spec, is_renewed)
@@ -278,10 +287,14 @@ class Worker:
 
         spec["began"] = time_ns()
         self.scope.open(is_renewed)
-        return _attempt.call(job, self.hooks.before, self.call_after_hooks, self.finish)
+        return _attempt.call(job, self.call_before_hooks, self.call_after_hooks, self.finish)
 
     def finish(self, value):
         return self.life.finish(self.steps.execute(value))
+
+    def call_before_hooks(self):
+        self.hooks.before()
+        self.end_if_told()
 
     def call_after_hooks(self, returned):
         self.life.disarm()
