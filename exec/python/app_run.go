@@ -114,6 +114,9 @@ func (a *App) serve(w appWorker, c *call) (wire.Outcome, error) {
 	if state == workerGone && err == nil {
 		w.proc.killOrphans()
 	}
+	if o.Error != nil {
+		a.workers.noteFailure(o.Error.Message)
+	}
 
 	if state == workerIdle && w.watchdog.exceeded.Load() == nil {
 		a.workers.put(w)

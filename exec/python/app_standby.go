@@ -3,11 +3,16 @@ package python
 import (
 	"context"
 	"errors"
+	"regexp"
 	"time"
 )
 
 // standbyMax bounds the standby workers of a large machine. Each may have a connection to a database, so a slot has only one.
 const standbyMax = 12
+
+// lacksConnections matches the errors of PostgreSQL, PgBouncer, MySQL and Redis for a connection beyond their limit.
+var lacksConnections = regexp.MustCompile(
+	`(?i)too many (clients|connections)|remaining connection slots|max_client_conn|max_user_connections|max number of clients`)
 
 // standby has the state of the workers beyond an application's slots: see wire.Heartbeat.Standby.
 type standby struct {
@@ -18,7 +23,7 @@ type standby struct {
 	starting int
 	needed   bool        // there were runs beyond the slots within Config.IdleFor
 	unneeded *time.Timer // ends that
-	failed   bool        // such a worker of the current import could not start
+	failed   bool        // there are none until the next import
 }
 
 // standbyFor is the number of standby slots. A single slot has none, because its workers keep the connections of the import.
@@ -34,7 +39,10 @@ func (s *appWorkers) standbyOffer() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if s.standby.failed || s.standby.starting > 0 {
+	switch {
+	case s.standby.failed:
+		return 0
+	case s.standby.starting > 0:
 		return max(0, len(s.standby.places)-s.standby.starting)
 	}
 	return cap(s.standby.places)
@@ -93,17 +101,39 @@ func (s *appWorkers) startStandby() {
 
 	s.standby.places <- struct{}{}
 	w, err := s.start(context.Background(), s.standby.places) // the end of its generation kills it
+	if err != nil && !errors.Is(err, errParent) && s.giveUpStandby() {
+		s.cfg.Logger.Warn("cannot start a further worker for short tasks, and has none until a reload: see what it has printed", "error", err)
+	}
 
 	s.mu.Lock()
 	s.standby.starting--
-	isFirstFailure := err != nil && !errors.Is(err, errParent) && !s.closed && !s.standby.failed
-	s.standby.failed = s.standby.failed || isFirstFailure
 	s.mu.Unlock()
 
-	if isFirstFailure {
-		s.cfg.Logger.Warn("cannot start a further worker for short tasks, and tries none until a reload: see what it has printed", "error", err)
-	}
 	if err == nil {
 		s.put(w)
 	}
+}
+
+// noteFailure ends the standby workers if a task has lacked a connection. They may have taken it, and a worker without one
+// fails its tasks faster than the others complete theirs.
+func (s *appWorkers) noteFailure(message string) {
+	if cap(s.standby.places) > 0 && lacksConnections.MatchString(message) && s.giveUpStandby() {
+		s.cfg.Logger.Warn("a database has no connection to spare, so there are no further workers for short tasks until a reload")
+	}
+}
+
+// giveUpStandby retires the standby workers until the next import. It returns false if they had ended before.
+func (s *appWorkers) giveUpStandby() bool {
+	s.mu.Lock()
+	hadEnded := s.standby.failed || s.closed
+	s.standby.failed = true
+	s.mu.Unlock()
+
+	if hadEnded {
+		return false
+	}
+
+	s.standby.announce()
+	s.retireStandby()
+	return true
 }

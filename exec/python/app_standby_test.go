@@ -117,3 +117,44 @@ def on(event):
 	a.write("gate", "")
 	runs.Wait()
 }
+
+func TestStandbyWorkersEndWhenADatabaseHasNoConnectionToSpare(t *testing.T) {
+	t.Parallel()
+	a := startAppOn(t, 2, 0, "\ndef refuse(message): raise OSError(message)\n")
+
+	var runs sync.WaitGroup
+	for n := range 3 {
+		a.goToGate(&runs)
+		a.awaitEvents("waits", n+1)
+	}
+	a.write("gate", "")
+	runs.Wait()
+
+	a.run(evaluation("refuse('deadlock detected')"))
+	if a.Standby() != 2 {
+		t.Errorf("got %d standby slots after another error, want 2", a.Standby())
+	}
+
+	a.run(evaluation("refuse('FATAL:  sorry, too many clients already')"))
+	if a.Standby() != 0 {
+		t.Errorf("got %d standby slots, want none", a.Standby())
+	}
+	a.awaitEvents("stop_worker", 1)
+	a.check("True", "True", "True")
+}
+
+func TestALackOfConnectionsIsKnownInTheWordsOfEachServer(t *testing.T) {
+	t.Parallel()
+	for _, message := range []string{
+		`connection to server at "db", port 5432 failed: FATAL:  too many connections for role "shop"`,
+		`FATAL:  remaining connection slots are reserved for roles with the SUPERUSER attribute`,
+		`FATAL:  no more connections allowed (max_client_conn)`,
+		`(1040, 'Too many connections')`,
+		`(1226, "User 'shop' has exceeded the 'max_user_connections' resource (current value: 2)")`,
+		`max number of clients reached`,
+	} {
+		if !python.LacksConnections(message) {
+			t.Errorf("%q does not end the standby workers", message)
+		}
+	}
+}

@@ -141,7 +141,7 @@ func (s *appWorkers) put(w appWorker) {
 		s.discard(w, wire.ColdIdle)
 	case w.generation != s.current:
 		s.retire(w, wire.ColdReload)
-	case w.isStandby && !s.standby.needed:
+	case w.isStandby && (s.standby.failed || !s.standby.needed):
 		s.retire(w, wire.ColdIdle)
 	default:
 		s.idle <- w
