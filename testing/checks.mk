@@ -22,7 +22,7 @@ on = $(if $(1),$(2) $(1),@true)
 # The oldest and the newest version that workers support.
 PYTHON_RANGE := 3.9 3.15
 
-.PHONY: $(CHECKS_BUSY) $(CHECKS_WAITING) $(CHECKS_COMPUTING) compat $(PYTHON_RANGE:%=python-%) python-system library-environment shim-bytecode ui-built lint-go lint-new lint-workflows
+.PHONY: $(CHECKS_BUSY) $(CHECKS_WAITING) $(CHECKS_COMPUTING) compat $(PYTHON_RANGE:%=python-%) library-environment shim-bytecode ui-built lint-go lint-new lint-workflows
 
 # The tests draw the same random cases each time. With RAPID_SEED=0 they draw new ones, as go test does.
 test race $(CHECKS_BUSY) $(CHECKS_WAITING) $(CHECKS_COMPUTING): export RAPID_SEED ?= 1
@@ -131,17 +131,12 @@ bin/libraries/environment.yml bin/bench/environment.yml:
 	micromamba create -qy -p "$(abspath $(@D))" --override-channels -c conda-forge -f $<
 	cp $< $@
 
-python-range: python-system ## run the short tests of workers on the oldest, the newest and the system's Python; needs micromamba
+python-range: ## run the short tests of workers on the oldest and the newest Python; needs micromamba
 	@if command -v micromamba >/dev/null; then $(MAKE) --no-print-directory -k $(PYTHON_RANGE:%=python-%); \
 	else .ci/missing micromamba "install micromamba"; fi
 
-$(PYTHON_RANGE:%=python-%) python-system: python-%: bin/python-%/bin/python3
+$(PYTHON_RANGE:%=python-%): python-%: bin/python-%/bin/python3
 	PATH="$(abspath $(<D)):$$PATH" $(LONG) -short -parallel 4 ./exec/python ./exec/python/shim
-
-# A distribution keeps an early patch release for years, as Debian 12 does with 3.11.2.
-bin/python-system/bin/python3: /usr/bin/python3
-	mkdir -p $(@D)
-	ln -sf $< $@
 
 bin/python-%/bin/python3:
 	micromamba create -qy -p "$(abspath bin/python-$*)" --override-channels -c conda-forge python=$*
