@@ -53,7 +53,7 @@ UNRACED := ./cli/... ./node/web/sheet ./eventlog/blocks ./eventlog/check/... ./p
 	./node/command ./node/command/celery ./node/command/cron ./node/command/datetext ./node/command/expression ./node/command/webhook \
 	./node/record ./node/clock ./node/scheduler/fair ./node/service/template ./node/manual/search ./node/query/ledger ./node/record/signature \
 	./testing/arch ./testing/compat ./testing/property ./testing/reference \
-	./testing/internal/longtests ./testing/internal/openapi ./testing/internal/timecases
+	./testing/internal/longtests ./testing/internal/openapi ./testing/internal/timecases ./testing/internal/typecheck
 
 # The third list gets little processor time until the others end, so its timeout must cover them too.
 LONG_TIMEOUT := 45m
@@ -166,7 +166,7 @@ lint-go:
 	@files=$$(gofmt -l cli eventlog exec node projection testing); test -z "$$files" || { echo "not formatted, run gofmt -w on:"; echo "$$files"; exit 1; }
 	@if $(MAKE) --no-print-directory $(GOLANGCI_LINT); then $(GOLANGCI_LINT) run; \
 	else .ci/missing golangci-lint "fix what kept go install from building it" && $(GO) vet ./...; fi
-	GOOS=windows $(GO) build -o /dev/null ./cli/belfry
+	$(GO) run ./testing/internal/typecheck windows ./cli/belfry
 	GOOS=linux $(GO) vet -C testing/bench/burst .
 	GOOS=linux $(GO) vet -C testing/internal/kubernetes .
 
