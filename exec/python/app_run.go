@@ -114,9 +114,7 @@ func (a *App) serve(w appWorker, c *call) (wire.Outcome, error) {
 	if state == workerGone && err == nil {
 		w.proc.killOrphans()
 	}
-	if o.Error != nil {
-		a.workers.noteFailure(o.Error.Message)
-	}
+	a.workers.noteFailure(w.generation, &o)
 
 	if state == workerIdle && w.watchdog.exceeded.Load() == nil {
 		a.workers.put(w)

@@ -3,16 +3,15 @@ package python
 import (
 	"context"
 	"errors"
-	"regexp"
+	"slices"
+	"strings"
 	"time"
+
+	"github.com/belfryhq/belfry/exec/wire"
 )
 
 // standbyMax bounds the standby workers of a large machine. Each may have a connection to a database, so a slot has only one.
 const standbyMax = 12
-
-// lacksConnections matches the errors of PostgreSQL, PgBouncer, MySQL and Redis for a connection beyond their limit.
-var lacksConnections = regexp.MustCompile(
-	`(?i)too many (clients|connections)|remaining connection slots|max_client_conn|max_user_connections|max number of clients`)
 
 // standby has the state of the workers beyond an application's slots: see wire.Heartbeat.Standby.
 type standby struct {
@@ -116,10 +115,24 @@ func (s *appWorkers) startStandby() {
 
 // noteFailure ends the standby workers if a task has lacked a connection. They may have taken it, and a worker without one
 // fails its tasks faster than the others complete theirs.
-func (s *appWorkers) noteFailure(message string) {
-	if cap(s.standby.places) > 0 && lacksConnections.MatchString(message) && s.giveUpStandby() {
-		s.cfg.Logger.Warn("a database has no connection to spare, so there are no further workers for short tasks until a reload")
+func (s *appWorkers) noteFailure(g *generation, o *wire.Outcome) {
+	if o.Error == nil || cap(s.standby.places) == 0 || g != s.generation() {
+		return
 	}
+
+	if lacksConnections(o.Error.Message+o.Error.Traceback) && s.giveUpStandby() { // the traceback has the causes
+		s.cfg.Logger.Warn("a task has failed for too many connections, so there are no further workers for short tasks until a reload")
+	}
+}
+
+// lacksConnections knows the errors of PostgreSQL, PgBouncer, MySQL and Redis for a connection beyond their limit.
+func lacksConnections(text string) bool {
+	text = strings.ToLower(text)
+	phrases := []string{
+		"too many clients", "too many connections", "remaining connection slots", "max_client_conn", "max_user_connections",
+		"max number of clients",
+	}
+	return slices.ContainsFunc(phrases, func(phrase string) bool { return strings.Contains(text, phrase) })
 }
 
 // giveUpStandby retires the standby workers until the next import. It returns false if they had ended before.

@@ -120,7 +120,7 @@ def on(event):
 
 func TestStandbyWorkersEndWhenADatabaseHasNoConnectionToSpare(t *testing.T) {
 	t.Parallel()
-	a := startAppOn(t, 2, 0, "\ndef refuse(message): raise OSError(message)\n")
+	a := startAppOn(t, 2, 0, "\ndef refuse(cause): raise RuntimeError('cannot load') from OSError(cause)\n")
 
 	var runs sync.WaitGroup
 	for n := range 3 {

@@ -41,4 +41,4 @@ func (c Config) WithProcessors(n int) Config {
 // RetireStandby acts as if Config.IdleFor had passed without runs beyond the slots.
 func (a *App) RetireStandby() { a.workers.retireStandby() }
 
-var LacksConnections = lacksConnections.MatchString
+var LacksConnections = lacksConnections

@@ -143,7 +143,7 @@ class Slow: __del__ = hang
 	const continues = "\n    for _ in range(1000): time.sleep(0.01)\n    print('ends')\n"
 
 	for name, code := range map[string]string{
-		"by the top level":        "swallow()" + begins,
+		"by the top level":        "swallow()\nvalstorm.before_run(lambda: print('hook'))" + begins,
 		"by a hook":               "valstorm.before_run(swallow)" + begins,
 		"by __del__":              "def execute(current_user):\n    Slow()" + continues,
 		"by a weakref's callback": "def execute(current_user):\n    kept = weakref.ref(Plain(), hang)" + continues,

@@ -68,6 +68,7 @@ func (a *App) runOnLoop(ctx context.Context, spec *wire.RunSpec, do exec.Callbac
 	for g := a.workers.generation(); g.has(spec); g = a.workers.generation() {
 		o, err := a.loops.run(ctx, loopKey{key, g}, spec, do)
 		if err == nil {
+			a.workers.noteFailure(g, &o)
 			return o
 		}
 		if !errors.Is(err, errReplaced) {

@@ -38,6 +38,26 @@ func TestATimeoutOnALoopStopsOnlyItsRun(t *testing.T) {
 	other.wantResult(pid)
 }
 
+func TestARunOnALoopDoesNotBeginAfterATimeoutInTheTopLevel(t *testing.T) {
+	t.Parallel()
+	l := newTestLoop(t, borrow(t))
+	l.spec.KillAfterMS = time.Hour.Milliseconds()
+	l.spec.Code += `
+import select
+print("waits")
+select.select(valstorm._host.current.enqueuer._channel._fds[:1], [], [])  # until the stop has arrived
+threading.Thread.run = lambda thread, run=threading.Thread.run: time.sleep(0.2) or run(thread)  # as on a busy machine
+`
+
+	r := l.begin("print('begins')")
+	r.stop(python.ErrTimeout)
+	r.want(wire.TimedOut)
+
+	if strings.Contains(r.output(), "begins") {
+		t.Error("the function has begun")
+	}
+}
+
 func TestNothingOfARunOnALoopWorksAfterItsTimeout(t *testing.T) {
 	t.Parallel()
 	const work = `

@@ -152,6 +152,8 @@ class LoopWorker:
         self._channel.send(loaded=time_ns(), sentry=_sentry_support.is_active())
 
         self._post(partial(self._begin, first))
+        while self._channel.has_arrived() and (request := self._channel.receive()):  # such as a timeout during the load
+            self._dispatch(request)
         threading.Thread(target=self._read, name="belfry-reader", daemon=True).start()
 
         while not self._is_closed:

@@ -77,6 +77,14 @@ class Channel:
         line = self._requests.readline()
         return decode_own(line.decode()) if line.endswith(b"\n") else None
 
+    def has_arrived(self):
+        """Whether a message waits. Only one thread may read meanwhile."""
+        os.set_blocking(self._fds[0], False)
+        try:
+            return bool(self._requests.peek(1))
+        finally:
+            os.set_blocking(self._fds[0], True)
+
     def send(self, raw=None, **message):
         """Sends a message. raw adds a field to the last value in it: a pair of a name and JSON, in bytes."""
         text = compact(message).encode("utf-8", "backslashreplace")

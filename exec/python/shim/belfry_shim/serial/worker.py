@@ -190,6 +190,7 @@ class Worker:
             self.allow_stop()
             self.end_if_told()
             is_renewed = self.prepare()
+            self.end_if_told()
             self.context = self.life.new_context()
             result = self.context.run(self.call, spec, is_renewed)
             self.calling = False
