@@ -1,4 +1,4 @@
-"""Python drops an exception that leaves `__del__` or the callback of a weak reference. Each import has such callbacks."""
+"""Python drops an exception that leaves `__del__` or the callback of a weak reference, which each import has."""
 
 from __future__ import annotations
 
