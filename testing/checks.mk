@@ -1,12 +1,13 @@
 # The parts of make check-all, which the Makefile includes. After make test, they run each test at most once without the race
 # detector, and at most once with it.
 
-# .ci/check makes these three lists side by side. The first two use real processes and real time. The third one gets the
+# .ci/check makes these three lists side by side. Most of the first two use real processes and real time. The third one gets the
 # processor time that they leave. Keep the race detector out of the second list: beside the many processes of the first,
 # its clusters get too little processor time to meet their own timeouts.
-CHECKS_BUSY := programs page effects libraries jobs promises race-packages race-programs long-packages python-range
+# race-simulated ends on one processor, so it comes before the end, where the linters use the other.
+CHECKS_BUSY := programs page effects libraries jobs promises race-packages race-simulated race-programs long-packages python-range
 CHECKS_WAITING := chaos-short kubernetes
-CHECKS_COMPUTING := sim-short modules lint race-simulated
+CHECKS_COMPUTING := sim-short modules lint
 
 # make check sets SELECTED to what .ci/select prints: targets, changed packages, and files of testing/cluster.
 SELECTED := all
