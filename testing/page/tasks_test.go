@@ -76,7 +76,7 @@ func TestWriteAFunctionAndScheduleIt(t *testing.T) {
 	u.find("field", "Name")
 	u.write("Report") // the field has the focus
 	u.click("Create")
-	u.sees("Test run")
+	u.sees("What uses it") // the form of a new function has a test run, too
 	u.fill("Data", `{"report_type": "summary"}`)
 	u.click("Run Ctrl")
 	u.sees("Completed", `"status": "success"`)
