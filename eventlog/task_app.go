@@ -21,6 +21,11 @@ func (t Task) IsBuiltin() bool {
 	return t.Module == "celery.app.builtins" || t.Name == sharedAbortHandler
 }
 
+// IsBuiltinName is IsBuiltin for a task of which only the name is known.
+func IsBuiltinName(name string) bool {
+	return strings.HasPrefix(name, "celery.") || name == sharedAbortHandler
+}
+
 // NameIn returns the name of the function that a Celery application gets for the task if another application has it too.
 func (t Task) NameIn(celeryApp string) string { return t.Name + "@" + celeryApp }
 

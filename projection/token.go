@@ -16,7 +16,12 @@ type Token struct {
 	Only *[]string `json:"only,omitzero" cbor:"only,omitempty"`
 	// Functions has the names and patterns of the functions whose work it may touch, or is nil. Invariant: with it, Only is set.
 	Functions *[]string `json:"functions,omitzero" cbor:"functions,omitempty"`
+	// Project is the project whose work it may touch, or "". Invariant: with it, Only is set.
+	Project string `json:"project,omitzero" cbor:"project,omitempty"`
 }
+
+// IsScoped says whether the token is only for some functions, or for a project.
+func (t Token) IsScoped() bool { return t.Functions != nil || t.Project != "" }
 
 // Token finds a token that is valid at a time by its hash. The user may be nil. The time of the comparison tells nothing
 // about the token, as the caller cannot choose a hash.

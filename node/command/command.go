@@ -26,9 +26,9 @@ type By struct {
 	Zones      Zones
 	Trace      *eventlog.Trace // of the request; nil without one
 	FromRun    *RunningAttempt // whose code has sent the request through its executor; only for the Create of an item
-	Functions  *[]string       // of the caller's token; nil allows the work of all functions
+	Scope      access.Scope    // of the caller's token and of the request
 	SameData   SameData        // nil compares only the stored forms
-	Decrypt    Decrypt         // needed with Functions
+	Decrypt    Decrypt         // needed with a limited Scope
 }
 
 // RequestID implements Command.

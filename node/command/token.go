@@ -80,10 +80,10 @@ func (by By) checkPace(u *projection.User) error {
 // CreateToken gives a user a token or a link.
 type CreateToken struct {
 	By
-	ID    string // of the user
-	Token eventlog.TokenCreated
-	Only  *[]string // the operations of a narrowed token
-	Scope *[]string // the functions to whose work it is limited
+	ID        string // of the user
+	Token     eventlog.TokenCreated
+	Only      *[]string // the operations of a narrowed token
+	Functions *[]string // the functions to whose work it is limited
 	// Machine is the actor of the event if the request came with local access. The user of By then only stands for its rights.
 	Machine string
 }
@@ -145,8 +145,8 @@ func (c CreateToken) decide(state *projection.State) ([]eventlog.Event, error) {
 	if c.Only != nil {
 		payloads = append(payloads, &eventlog.TokenNarrowed{Token: c.Token.ID(), Only: *c.Only})
 	}
-	if c.Scope != nil {
-		payloads = append(payloads, &eventlog.TokenScoped{Token: c.Token.ID(), Patterns: *c.Scope})
+	if c.Functions != nil {
+		payloads = append(payloads, &eventlog.TokenScoped{Token: c.Token.ID(), Patterns: *c.Functions})
 	}
 
 	author := c.By

@@ -61,7 +61,7 @@ func (c *CreateToken) scopeTo(patterns []string) error {
 		}
 	}
 
-	c.Scope = new(slices.Compact(slices.Sorted(slices.Values(patterns))))
+	c.Functions = new(slices.Compact(slices.Sorted(slices.Values(patterns))))
 	return nil
 }
 

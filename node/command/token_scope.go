@@ -15,7 +15,7 @@ import (
 // Decrypt returns data with its true values. Only checks may read them, since an event must not depend on a key.
 type Decrypt func(jsontext.Value) (jsontext.Value, error)
 
-func (by By) isScoped() bool { return by.Functions != nil }
+func (by By) isScoped() bool { return by.Scope.IsLimited() }
 
 // checkScope keeps a token for some functions away from all other work, and refuses the commands that it does not know.
 // It sees the same state as the decision, so no key can pass to another job in between.
@@ -48,7 +48,7 @@ func checkScope(state *projection.State, c Command) error {
 
 func (by By) checkJobs(state *projection.State, jobs ...*projection.Job) error {
 	for _, job := range jobs {
-		if err := access.CheckWork(state, by.Functions, job); err != nil {
+		if err := by.Scope.CheckJob(state, job); err != nil {
 			return err
 		}
 	}
@@ -68,12 +68,12 @@ func (by By) checkNew(state *projection.State, started, named eventlog.Ref, data
 
 // checkStart checks the function of new work, and the further tasks that Celery would start because its data names them.
 func (by By) checkStart(state *projection.State, function eventlog.Ref, data jsontext.Value) error {
-	name, aliases := functionNames(state, function)
-	if err := access.CheckFunction(by.Functions, name, aliases...); err != nil {
+	f, name := namedFunction(state, function)
+	if err := by.Scope.CheckName(state, f, name); err != nil {
 		return err
 	}
 
-	if f := state.FunctionByRef(name, false); f != nil && f.Task.IsBuiltin() { // its function may be named TASK@APP
+	if f != nil && f.Task.IsBuiltin() { // its function may be named TASK@APP
 		name = f.Task.Name
 	}
 
@@ -83,17 +83,17 @@ func (by By) checkStart(state *projection.State, function eventlog.Ref, data jso
 	}
 
 	for _, task := range further {
-		if err := CheckSender(state, by.Functions, task); err != nil {
+		if err := CheckSender(state, by.Scope, task); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// CheckSender refuses the name of a function for which a token with these functions may send no work. nil allows all.
-func CheckSender(state *projection.State, functions *[]string, function string) error {
-	name, aliases := functionNames(state, eventlog.Ref{Name: function})
-	return access.CheckFunction(functions, name, aliases...)
+// CheckSender refuses the name of a function for which a scope allows no new work.
+func CheckSender(state *projection.State, scope access.Scope, function string) error {
+	f, name := namedFunction(state, eventlog.Ref{Name: function})
+	return scope.CheckName(state, f, name)
 }
 
 // checkFiles refuses data that refers to a file of other work. The new work would keep that file, and could return its bytes.
@@ -101,11 +101,11 @@ func (by By) checkFiles(state *projection.State, function eventlog.Ref, data jso
 	unescaped := data.Clone()
 	_ = unescaped.Format() // the data is valid, or absent
 
-	name, _ := functionNames(state, function)
+	_, name := namedFunction(state, function)
 	for _, id := range eventlog.FilesIn(unescaped) {
 		isOwn := IsUploadOf(id, by.User, function.Name) || IsUploadOf(id, by.User, name)
 		if owner := state.Run(eventlog.RunOfFile(id)); owner != nil {
-			isOwn = access.CheckWork(state, by.Functions, owner) == nil
+			isOwn = by.Scope.CheckJob(state, owner) == nil
 		}
 
 		if !isOwn {
@@ -115,10 +115,10 @@ func (by By) checkFiles(state *projection.State, function eventlog.Ref, data jso
 	return nil
 }
 
-// functionNames returns the reference itself if there is no such function.
-func functionNames(state *projection.State, ref eventlog.Ref) (name string, aliases []string) {
+// namedFunction returns nil, and the reference itself as the name, if there is no such function.
+func namedFunction(state *projection.State, ref eventlog.Ref) (f *projection.Function, name string) {
 	if f := sentFunction(state, ref); f != nil {
-		return f.Name, state.TaskAliases(f)
+		return f, f.Name
 	}
-	return ref.ID + ref.Name, nil
+	return nil, ref.ID + ref.Name
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/auth/access"
 	"github.com/belfryhq/belfry/node/query/family"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/node/record/title"
@@ -128,7 +127,7 @@ func (rd *Reader) nameFamily(ctx context.Context, by Caller, asked *projection.J
 
 	var refusal error
 	err = rd.Read(ctx, by, func(st *projection.State) {
-		refusal = access.CheckWork(st, by.Functions, asked)
+		refusal = by.Scope.CheckJob(st, asked)
 		family.Origin = originOf(family.First, message, st)
 
 		for n, job := range family.Jobs {
@@ -154,7 +153,7 @@ func nameRow(row *api.LineageRow, job *projection.Job, st *projection.State) {
 // messageOf returns the event of the message from which a rule has made a job. It returns nil for another job, after
 // pruning, and for a token that is only for some functions.
 func (rd *Reader) messageOf(ctx context.Context, by Caller, job *projection.Job) (*eventlog.Event, error) {
-	if job == nil || job.Rule == "" || job.CreatedIn() == 0 || by.Functions != nil {
+	if job == nil || job.Rule == "" || job.CreatedIn() == 0 || by.Scope.IsLimited() {
 		return nil, nil
 	}
 

@@ -6,7 +6,6 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/auth/access"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -136,7 +135,7 @@ func (rd *Reader) IDByKey(ctx context.Context, by Caller, entity eventlog.Entity
 		} else if beginningOf(st).kept(found) != nil {
 			job = *found
 		}
-		refusal = access.CheckWork(st, by.Functions, &job)
+		refusal = by.Scope.CheckJob(st, &job)
 	})
 	switch {
 	case err != nil:

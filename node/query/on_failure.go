@@ -2,7 +2,6 @@ package query
 
 import (
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/auth/access"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/projection/work"
@@ -10,12 +9,12 @@ import (
 
 // linkFailure links a failed run and its failure handler, unless the caller's token is not for the other function.
 func linkFailure(run *api.Run, job *projection.Job, st *projection.State, by Caller) {
-	if failure := job.Live.Handles; failure != nil && access.CheckFunction(by.Functions, failure.Function) == nil {
+	if failure := job.Live.Handles; failure != nil && command.CheckSender(st, by.Scope, failure.Function) == nil {
 		run.Handles = failure
 	}
 
 	handler := command.HandlerJob(st.Job, job)
-	if handler == nil || access.CheckWork(st, by.Functions, handler) != nil {
+	if handler == nil || by.Scope.CheckJob(st, handler) != nil {
 		return
 	}
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/auth/access"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/node/scheduler/forecast"
 	"github.com/belfryhq/belfry/projection"
@@ -46,7 +47,7 @@ func (rd *Reader) Queues(ctx context.Context, by Caller, in api.QueuesInput) (ap
 	return answer, err
 }
 
-func (rd *Reader) takeCensus(wanted queueID, allowed map[string]bool) (*census, error) {
+func (rd *Reader) takeCensus(wanted queueID, allowed *access.Targets) (*census, error) {
 	c := &census{wanted: wanted, allowed: allowed, queues: map[queueID]*countedQueue{}}
 	err := rd.scheduler.Look(func(st *projection.State) { c.read(rd.present(st)) })
 	if err != nil {
@@ -75,7 +76,7 @@ func (rd *Reader) takeCensus(wanted queueID, allowed map[string]bool) (*census, 
 // census counts the open jobs for one request.
 type census struct {
 	wanted  queueID
-	allowed map[string]bool // as in selection
+	allowed *access.Targets // as in selection
 
 	now      eventlog.Time
 	complete bool
@@ -116,7 +117,7 @@ func (c *census) queue(id queueID) *countedQueue {
 // function returns nil if the request does not cover these jobs.
 func (c *census) function(target, pool string) *countedFunction {
 	id := c.defaults.of(target, pool)
-	if id.kind == "" || !c.defaults.selects(c.wanted, target, pool) || c.allowed != nil && !c.allowed[target] {
+	if id.kind == "" || !c.defaults.selects(c.wanted, target, pool) || !c.allowed.HasAll(target) {
 		return nil
 	}
 
@@ -245,7 +246,7 @@ func (c *census) addSeries() {
 func (c *census) describe(p *present) {
 	idle := map[queueID]bool{}
 	for target, queue := range c.defaults {
-		if c.defaults.selects(c.wanted, target, "") && (c.allowed == nil || c.allowed[target]) {
+		if c.defaults.selects(c.wanted, target, "") && c.allowed.HasAll(target) {
 			idle[queue.queueID] = true
 		}
 	}

@@ -37,8 +37,8 @@ type Caller struct {
 	AsApprover bool
 	// ByCode is that of access.Request.
 	ByCode bool
-	// Functions are those of the caller's token. nil allows the work of all functions.
-	Functions *[]string
+	// Scope is that of the caller's token and of the request.
+	Scope access.Scope
 }
 
 // Read calls Scheduler.Read. It fails if the caller may not ask for the verb.

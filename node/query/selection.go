@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/auth/access"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -17,7 +18,7 @@ type selection struct {
 	statuses             []projection.Status // nil selects all, an empty list none
 	target, runner, rule string
 	waits, noItems       bool
-	allowed              map[string]bool // the targets of the caller's token; nil for all
+	allowed              *access.Targets // of the caller's scope
 	groupTests           []func(projection.Group) bool
 
 	// tests decide about all else.
@@ -146,7 +147,7 @@ func (s *selection) hasGroup(g projection.Group) bool {
 	if g.Item && (s.noItems || s.scope != nil && !s.itemsInScope) {
 		return false
 	}
-	if s.allowed != nil && !s.allowed[g.Target] {
+	if !s.allowed.Has(g.Target, g.Runner) {
 		return false
 	}
 	if slices.ContainsFunc(s.groupTests, func(test func(projection.Group) bool) bool { return !test(g) }) {

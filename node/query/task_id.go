@@ -10,7 +10,6 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/auth/access"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -43,7 +42,7 @@ func (rd *Reader) idByTaskID(ctx context.Context, by Caller, entity eventlog.Ent
 	var isAllowed bool
 	err = rd.Read(ctx, by, func(st *projection.State) {
 		f := st.FunctionByRef(newest.Target, true)
-		isAllowed = f != nil && f.IsTask() && access.CheckFunction(by.Functions, f.Name, st.TaskAliases(f)...) == nil
+		isAllowed = f != nil && f.IsTask() && by.Scope.CheckJob(st, &newest.Job) == nil
 	})
 	if err != nil || !isAllowed {
 		return "", err

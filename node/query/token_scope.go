@@ -4,21 +4,20 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/auth/access"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
 )
 
-// readWork is Read for a view of the item or the run with an id. It also fails if the caller's token is for other functions.
+// readWork is Read for a view of the item or the run with an id. It also fails if the job is outside the caller's scope.
 func (rd *Reader) readWork(ctx context.Context, by Caller, id string, view scheduler.View) error {
-	if by.Functions == nil {
+	if !by.Scope.IsLimited() {
 		return rd.Read(ctx, by, view)
 	}
 
 	var refusal error
 	err := rd.Read(ctx, by, func(st *projection.State) {
-		refusal = access.CheckWork(st, by.Functions, st.JobOf(id))
+		refusal = by.Scope.CheckJob(st, st.JobOf(id))
 		if refusal == nil {
 			view(st)
 		}
@@ -26,18 +25,12 @@ func (rd *Reader) readWork(ctx context.Context, by Caller, id string, view sched
 	return cmp.Or(err, refusal)
 }
 
-// allowedTargets returns the ids of the functions of the caller's token, or nil if it allows all work.
-func (rd *Reader) allowedTargets(ctx context.Context, by Caller) (map[string]bool, error) {
-	if by.Functions == nil {
+// allowedTargets returns the functions and automations of the caller's scope, or nil if it allows all work.
+func (rd *Reader) allowedTargets(ctx context.Context, by Caller) (allowed *access.Targets, err error) {
+	if !by.Scope.IsLimited() {
 		return nil, nil
 	}
 
-	allowed := map[string]bool{}
-	err := rd.Read(ctx, by, func(st *projection.State) {
-		for _, r := range st.Records(eventlog.EntityFunction) {
-			f := r.(*projection.Function)
-			allowed[f.ID] = access.CheckFunction(by.Functions, f.Name, st.TaskAliases(f)...) == nil
-		}
-	})
+	err = rd.Read(ctx, by, func(st *projection.State) { allowed = by.Scope.Targets(st) })
 	return allowed, err
 }

@@ -125,11 +125,11 @@ func (t *attempts) cancel(request cancelRequest, run string) (over <-chan struct
 	if t.decider.state.UserByRef(request.by.User, true) == nil {
 		return nil, Result{Err: api.Errorf(api.UnknownUser, "", "there is no user %q", request.by.User)}
 	}
-	if err := access.CheckWork(t.decider.state, request.by.Functions, job); err != nil {
+	if err := request.by.Scope.CheckJob(t.decider.state, job); err != nil {
 		return nil, Result{Err: err}
 	}
 
-	request.by.Functions = nil // the end of the attempt is decided in this user's name, and is no request of the token
+	request.by.Scope = access.Scope{} // the end of the attempt is decided in this user's name, and is no request of the token
 	t.stop(a, request)
 	return a.over, Result{}
 }
@@ -138,7 +138,7 @@ func (t *attempts) cancel(request cancelRequest, run string) (over <-chan struct
 // and then over is nil.
 func (t *attempts) cancelSuccessors(request cancelRequest, job *projection.Job) (over <-chan struct{}, result Result) {
 	state := t.decider.state
-	if err := access.CheckWork(state, request.by.Functions, job); err != nil {
+	if err := request.by.Scope.CheckJob(state, job); err != nil {
 		return nil, Result{Err: err}
 	}
 

@@ -37,7 +37,7 @@ func allows(verb string) func(access.Role) bool {
 // so it must show only runs that name the caller.
 func below[In any](rd *query.Reader, enough func(access.Role) bool, do func(context.Context, *request, In) (any, error), usual verb) verb {
 	return func(ctx context.Context, r *request) (any, error) {
-		if enough(rd.RoleOf(r.user)) || r.token.Functions != nil {
+		if enough(rd.RoleOf(r.user)) || r.token.IsScoped() {
 			return usual(ctx, r)
 		}
 		in, err := command.Decode[In](r.body.JSON)

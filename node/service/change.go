@@ -30,7 +30,7 @@ type changer struct {
 func (ch *changer) by(r *request) command.By {
 	return command.By{
 		User: r.user, Now: eventlog.TimeOf(time.Now()), Cause: r.cause, CauseIndex: -1, Digest: cmp.Or(r.keyedDigest, r.digest), Zones: ch.scheduler.Zone,
-		FromRun: r.fromRun, Trace: r.trace, Functions: r.token.Functions, SameData: ch.scheduler.SameData, Decrypt: ch.scheduler.Decrypt,
+		FromRun: r.fromRun, Trace: r.trace, Scope: r.scope(), SameData: ch.scheduler.SameData, Decrypt: ch.scheduler.Decrypt,
 	}
 }
 

@@ -91,7 +91,7 @@ func (p *peers) forwardMessage(ctx context.Context, r *request, leader string, e
 	m.Header.Set(api.HeaderRequestID, r.id)
 	m.Header.Set(headerWithin, strconv.FormatInt(time.Until(until).Milliseconds(), 10))
 	m.Header.Set(headerElection, strconv.FormatUint(election, 10))
-	if r.token.Functions != nil {
+	if r.token.IsScoped() {
 		m.Header.Set(protocol.HeaderToken, r.token.ID())
 	}
 	protocol.WriteTrace(m.Header, r.trace)

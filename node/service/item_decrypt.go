@@ -41,7 +41,7 @@ func (h *items) decrypt(r *request, item *api.Item) error {
 	})
 
 	mayBeOfOutbox := item.CreatedBy == outboxUser
-	isCaller := item.CreatedBy == r.user || mayBeOfOutbox && r.token.Functions != nil // get has checked its functions
+	isCaller := item.CreatedBy == r.user || mayBeOfOutbox && r.token.IsScoped() // get has checked its functions
 
 	switch {
 	case err != nil:

@@ -7,6 +7,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/auth/access"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/scheduler"
@@ -36,8 +37,10 @@ type request struct {
 	fromRun *command.RunningAttempt
 	// ownItemsOnly says that this code could not read other items over HTTP.
 	ownItemsOnly bool
-	// token is the caller's token if that is narrowed. The leader learns it only if it has Functions.
+	// token is the caller's token if that is narrowed. The leader learns it only if it is scoped.
 	token projection.Token
+	// project is the project to which the request limits itself, or "".
+	project string
 	// trace is from the headers; nil without a valid one.
 	trace *eventlog.Trace
 	// memory is the lease for decoding the body. A request returns it before a long wait.
@@ -93,7 +96,13 @@ func split(name string) (entity, action string) {
 func (r *request) operation() api.Operation { return operationOf(r.verb) }
 
 func (r *request) caller() query.Caller {
-	return query.Caller{User: r.user, Verb: r.verb, AsApprover: r.asApprover, ByCode: r.fromRun != nil, Functions: r.token.Functions}
+	return query.Caller{User: r.user, Verb: r.verb, AsApprover: r.asApprover, ByCode: r.fromRun != nil, Scope: r.scope()}
+}
+
+func (r *request) scope() access.Scope {
+	scope := access.ScopeOf(r.user, r.token)
+	scope.Project = r.project
+	return scope
 }
 
 // once reports whether a repeated request must be recognised.

@@ -7,7 +7,6 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/auth/access"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/service/runfiles"
@@ -33,7 +32,7 @@ func (h *runFiles) list(ctx context.Context, by query.Caller, in api.Get) (out a
 	var files []projection.File
 	var missing error
 	err = h.reader.Read(ctx, by, func(state *projection.State) {
-		missing = access.CheckWork(state, by.Functions, state.JobOf(id))
+		missing = by.Scope.CheckJob(state, state.JobOf(id))
 		if missing != nil {
 			return
 		}
@@ -46,7 +45,7 @@ func (h *runFiles) list(ctx context.Context, by query.Caller, in api.Get) (out a
 
 		files, out.Truncated = runfiles.Of(state, job)
 		files = slices.DeleteFunc(files, func(file projection.File) bool {
-			return access.CheckWork(state, by.Functions, state.Run(eventlog.RunOfFile(file.ID))) != nil
+			return by.Scope.CheckJob(state, state.Run(eventlog.RunOfFile(file.ID))) != nil
 		})
 	})
 	if err = cmp.Or(err, missing); err != nil || h.keeper == nil {

@@ -275,7 +275,7 @@ func (s *Service) carryOut(ctx context.Context, r *request, wait time.Duration) 
 	}
 	return recoverPanic(s.cfg.Logger, r, func() (any, error) {
 		answer, err := s.peers.route(ctx, r, do)
-		return s.changer.visibleToToken(r, answer, err)
+		return s.changer.visibleToToken(ctx, r, answer, err)
 	})
 }
 

@@ -78,7 +78,7 @@ func (h *tokens) create(ctx context.Context, r *request, in api.TokenCreate) (an
 	}
 
 	c.Machine = r.machine
-	info := query.TokenInfo(projection.Token{TokenCreated: c.Token, Created: c.Now, CreatedBy: cmp.Or(c.Machine, c.User), Only: c.Only, Functions: c.Scope})
+	info := query.TokenInfo(projection.Token{TokenCreated: c.Token, Created: c.Now, CreatedBy: cmp.Or(c.Machine, c.User), Only: c.Only, Functions: c.Functions})
 	return api.NewTokenInfo{Token: token, TokenInfo: info, Note: h.beyondRole(c)}, h.storeAnew(ctx, r, c)
 }
 

@@ -2,6 +2,7 @@ package service
 
 import (
 	"cmp"
+	"context"
 	"encoding/json/jsontext"
 	"encoding/json/v2"
 	"reflect"
@@ -47,12 +48,12 @@ var receipts = []reflect.Type{
 // if the token may read such records, or if they come from its own user.
 //
 // The node that has received the request applies this last. So it covers duplicates, waits and an earlier release's leader.
-func (ch *changer) visibleToToken(r *request, answer any, err error) (any, error) {
+func (ch *changer) visibleToToken(ctx context.Context, r *request, answer any, err error) (any, error) {
 	if r.token.Only == nil {
 		return answer, err
 	}
 
-	v := tokenView{changer: ch, r: r}
+	v := tokenView{ctx: ctx, changer: ch, r: r}
 	operation := r.operation()
 	switch {
 	case err != nil && !v.may("run.get"):
@@ -78,6 +79,7 @@ func (ch *changer) visibleToToken(r *request, answer any, err error) (any, error
 
 // tokenView shows the records of a response to the narrowed token of its request.
 type tokenView struct {
+	ctx     context.Context // of the request
 	changer *changer
 	r       *request
 }
@@ -122,14 +124,45 @@ func errNotShown(of reflect.Type) error {
 
 // checkFunction matters for a duplicate request, which is not decided again. Another token may have sent the original.
 func (v tokenView) checkFunction(typed any) error {
-	functions := v.r.token.Functions
+	scope := access.ScopeOf(v.r.user, v.r.token)
+	if !scope.IsLimited() {
+		return nil
+	}
+
+	var refusal error
+	check := func(st *projection.State) { refusal = checkShown(st, scope, typed) }
+
+	err := v.changer.scheduler.Look(check)
+	if err == nil && refusal != nil { // this node may not know yet what the leader has allowed
+		err = v.changer.scheduler.Read(v.ctx, check)
+	}
+	if err != nil {
+		return api.Errorf(api.Timeout, "", "the request was carried out, but its result cannot be read yet: repeat the request with the same id")
+	}
+	return refusal
+}
+
+// checkShown refuses a record of a response that is outside a scope.
+func checkShown(st *projection.State, scope access.Scope, typed any) error {
+	check := func(function, automation eventlog.Ref, aliases []string) error {
+		if automation.ID != "" {
+			return scope.CheckTarget(st, automation.ID)
+		}
+
+		isAllowed := func(name string) bool { return command.CheckSender(st, scope, name) == nil }
+		if slices.ContainsFunc(aliases, isAllowed) {
+			return nil
+		}
+		return command.CheckSender(st, scope, function.Name)
+	}
+
 	switch r := typed.(type) {
 	case *api.Item:
-		return access.CheckFunction(functions, r.Function.Name, r.TaskAliases...)
+		return check(r.Function, r.Automation, r.TaskAliases)
 	case *api.Run:
-		return access.CheckFunction(functions, r.Function.Name, r.TaskAliases...)
+		return check(r.Function, r.Automation, r.TaskAliases)
 	}
-	return access.CheckFunction(functions, "")
+	return scope.ErrOtherWork()
 }
 
 // isOwn reports whether the payloads of a record come from the caller's user.

@@ -27,7 +27,7 @@ func (h *runFiles) upload(ctx context.Context, r *request, in api.Upload) (any, 
 	}
 
 	out, err := h.keeper.Upload(ctx, r.user, in)
-	out.Scoped = r.token.Functions != nil
+	out.Scoped = r.token.IsScoped()
 	return out, err
 }
 
@@ -36,7 +36,7 @@ func (h *runFiles) confidentialNames(ctx context.Context, by query.Caller) (api.
 	names := map[string][]string{}
 	err := h.reader.Read(ctx, by, func(state *projection.State) {
 		for _, f := range confidential.Tasks(state) {
-			if command.CheckSender(state, by.Functions, f.Task.Name) == nil {
+			if command.CheckSender(state, by.Scope, f.Task.Name) == nil {
 				names[f.Task.Name] = append(names[f.Task.Name], f.Confidential...)
 			}
 		}
@@ -47,7 +47,7 @@ func (h *runFiles) confidentialNames(ctx context.Context, by query.Caller) (api.
 // checkFunction checks the caller's role and functions in the current state.
 func (h *runFiles) checkFunction(ctx context.Context, by query.Caller, name string) error {
 	var refusal error
-	err := h.reader.Read(ctx, by, func(state *projection.State) { refusal = command.CheckSender(state, by.Functions, name) })
+	err := h.reader.Read(ctx, by, func(state *projection.State) { refusal = command.CheckSender(state, by.Scope, name) })
 	if err != nil {
 		return err
 	}

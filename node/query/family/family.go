@@ -11,6 +11,7 @@ package family
 
 import (
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/auth/access"
 	"github.com/belfryhq/belfry/node/command/celery"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/projection/work"
@@ -57,8 +58,8 @@ type Source struct {
 	Begins projection.Mark
 	// Tasks has the name of the task of each function that an application defines, by the id of the function.
 	Tasks map[string]string
-	// Allowed has the ids of the functions whose work the caller may see. nil allows all work.
-	Allowed map[string]bool
+	// Allowed has the functions whose work the caller may see.
+	Allowed *access.Targets
 	// WorkOf returns the work of a job.
 	WorkOf func(*projection.Entry) work.Row
 	// IsLate ends the search with the relatives that it has found so far.

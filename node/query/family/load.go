@@ -108,4 +108,4 @@ func (s Source) JobOf(id string) *projection.Job {
 }
 
 // Allows reports whether the caller may see a job.
-func (s Source) Allows(job *projection.Job) bool { return s.Allowed == nil || s.Allowed[job.Target] }
+func (s Source) Allows(job *projection.Job) bool { return s.Allowed.Has(job.Target, job.Runner) }

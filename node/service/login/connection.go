@@ -36,7 +36,7 @@ func (g *Gate) GrantConnection(named, token string, end func()) (rights broker.G
 	if c.Token.Only != nil && access.CheckToken(c.Token, "item.upload") == nil { // its list need not name that
 		rights.Only = new(slices.Concat(*c.Token.Only, []string{"item.upload"}))
 	}
-	if c.Token.Functions != nil { // NATS does not tell the service which token has sent a request
+	if c.Token.IsScoped() { // NATS does not tell the service which token has sent a request
 		rights.Only = &[]string{}
 	}
 	return rights, g.watch(c, end, opensFeed, opensServer), nil
