@@ -59,11 +59,14 @@ type TokenNarrowed struct {
 	Only  []string `json:"only"`  // such as item.create
 }
 
-// TokenScoped limits a narrowed token to the work of some functions. It follows the TokenNarrowed in the same commit, and is
-// a type of its own for the same reason.
+// TokenScoped limits a narrowed token to the work of some functions, of a project, or of both at once. It follows the
+// TokenNarrowed in the same commit, and is a type of its own for the same reason.
 type TokenScoped struct {
-	Token    string   `json:"token"`    // its id
-	Patterns []string `json:"patterns"` // names of functions, or patterns such as shop.*
+	Token    string   `json:"token"`             // its id
+	Patterns []string `json:"patterns,omitzero"` // names of functions, or patterns such as shop.*
+	Project  string   `json:"project,omitzero"`
+	// Also repeats the operations of the token that are not about items and runs alone, such as trigger.list.
+	Also []string `json:"also,omitzero"`
 }
 
 // TokenDeleted ends a token, and the sessions that began with it.

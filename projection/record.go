@@ -142,7 +142,7 @@ func (u *User) apply(e *eventlog.Event) {
 	case *eventlog.TokenNarrowed:
 		u.changeToken(d.Token, func(t *Token) { t.Only = &d.Only })
 	case *eventlog.TokenScoped:
-		u.changeToken(d.Token, func(t *Token) { t.Functions = &d.Patterns })
+		u.changeToken(d.Token, func(t *Token) { t.SetScope(d) })
 	case *eventlog.TokenDeleted:
 		u.dropTokens(func(t Token) bool {
 			if d.Sessions {

@@ -23,6 +23,14 @@ type Token struct {
 // IsScoped says whether the token is only for some functions, or for a project.
 func (t Token) IsScoped() bool { return t.Functions != nil || t.Project != "" }
 
+// SetScope limits the token as an event says.
+func (t *Token) SetScope(scoped *eventlog.TokenScoped) {
+	t.Project = scoped.Project
+	if scoped.Patterns != nil || scoped.Project == "" {
+		t.Functions = &scoped.Patterns
+	}
+}
+
 // Token finds a token that is valid at a time by its hash. The user may be nil. The time of the comparison tells nothing
 // about the token, as the caller cannot choose a hash.
 func (u *User) Token(hash string, now eventlog.Time) (Token, bool) {

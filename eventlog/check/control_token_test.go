@@ -59,3 +59,16 @@ func TestARestatementMustKeepTheFunctionsOfAToken(t *testing.T) {
 		}
 	}
 }
+
+func TestARestatementMustKeepTheProjectOfAToken(t *testing.T) {
+	for project, want := range map[string]int{"crm": 0, "shop": 1, "": 1} {
+		v := withNarrowedToken()
+		v.tokens.event(&Event{Subject: "ann", Seq: 1, verb: "token_scoped", Data: Facts{Token: "a", Project: "crm"}})
+
+		v.tokens.restated(&Event{}, "ann", []byte(`{"tokens":[{"hash":"a","only":["item.get"],"project":"`+project+`"}]}`))
+
+		if got := v.Violations; len(got) != want {
+			t.Errorf("%q: got %v, want %d violations", project, got, want)
+		}
+	}
+}

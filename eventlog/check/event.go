@@ -130,6 +130,7 @@ type Facts struct {
 	Only  []string `json:"only"`  // its operations
 
 	Patterns []string `json:"patterns"` // the functions of a token
+	Project  string   `json:"project"`  // of a token
 
 	Task     json.RawMessage `json:"task"`
 	Recorded bool            `json:"recorded"`

@@ -12,13 +12,18 @@ const tokenIDLength = 12
 type tokens struct {
 	findings *Findings
 	narrowed map[userToken][]string // the operations of each
-	scoped   map[userToken][]string // the functions of each
+	scoped   map[userToken]tokenScope
 
 	newest    userToken
 	newestSeq uint64
 }
 
 type userToken struct{ user, id string }
+
+type tokenScope struct {
+	Functions []string `json:"functions"`
+	Project   string   `json:"project"`
+}
 
 func tokenOf(user, hash string) userToken {
 	return userToken{user, hash[:min(len(hash), tokenIDLength)]}
@@ -44,20 +49,20 @@ func (t *tokens) event(e *Event) {
 	case "token_scoped":
 		token := userToken{e.Subject, e.Data.Token}
 		if token != t.newest || e.Seq != t.newestSeq || t.narrowed[token] == nil {
-			t.findings.fail("U2", e.place(), "the token %s of %s gets functions at %d, outside a commit that creates and narrows it", token.id, e.Subject, e.Seq)
+			t.findings.fail("U2", e.place(), "the token %s of %s gets a scope at %d, outside a commit that creates and narrows it", token.id, e.Subject, e.Seq)
 		}
 
-		t.scoped[token] = e.Data.Patterns
+		t.scoped[token] = tokenScope{e.Data.Patterns, e.Data.Project}
 	}
 }
 
-// restated judges that the narrowed tokens of a restated user keep their operations and functions (H2).
+// restated judges that the narrowed tokens of a restated user keep their operations and scopes (H2).
 func (t *tokens) restated(e *Event, user string, state []byte) {
 	var stated struct {
 		Tokens []struct {
-			Hash      string   `json:"hash"`
-			Only      []string `json:"only"`
-			Functions []string `json:"functions"`
+			Hash string   `json:"hash"`
+			Only []string `json:"only"`
+			tokenScope
 		} `json:"tokens"`
 	}
 	_ = json.Unmarshal(state, &stated) // statements reports an unreadable one
@@ -71,11 +76,11 @@ func (t *tokens) restated(e *Event, user string, state []byte) {
 			t.narrowed[token] = s.Only
 		}
 
-		if known := t.scoped[token]; known != nil && !slices.Equal(known, s.Functions) {
-			t.findings.fail("H2", e.place(), "the token %s of %s is restated at %d with the functions %v, and its events say %v", token.id, user, e.Seq, s.Functions, known)
+		if known, ok := t.scoped[token]; ok && (!slices.Equal(known.Functions, s.Functions) || known.Project != s.Project) {
+			t.findings.fail("H2", e.place(), "the token %s of %s is restated at %d with the scope %v, and its events say %v", token.id, user, e.Seq, s.tokenScope, known)
 		}
-		if s.Functions != nil {
-			t.scoped[token] = s.Functions
+		if s.Functions != nil || s.Project != "" {
+			t.scoped[token] = s.tokenScope
 		}
 	}
 }

@@ -80,7 +80,7 @@ func New() *Verdict {
 		stream: stream, chains: chains, writers: writers, hold: hold, drains: drains, functions: functions, jobs: jobs, keys: keys, schedules: schedules,
 		judged: map[string][]string{},
 	}
-	tokens := &tokens{findings: findings, narrowed: map[userToken][]string{}, scoped: map[userToken][]string{}}
+	tokens := &tokens{findings: findings, narrowed: map[userToken][]string{}, scoped: map[userToken]tokenScope{}}
 	identities := &identities{findings: findings, chains: chains, users: map[string]string{}}
 	findings.excuses = past.excuses
 	messages := &messages{

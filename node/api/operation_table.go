@@ -20,6 +20,7 @@ const (
 
 	operates = TraitOperates
 	scoped   = TraitScoped
+	also     = TraitScopedAlso
 
 	scan    = read | TraitLarge
 	list    = scan | TraitPaged
@@ -70,36 +71,36 @@ var operations = []Operation{
 		"Ends the pause or the snooze of a function, so that its runs start again.").
 		without("until", "keep_messages"),
 
-	row[TriggerInput, Trigger]("trigger.create", editor, planned,
+	row[TriggerInput, Trigger]("trigger.create", editor, planned|also,
 		"Creates a schedule, which runs a function or an automation at the times of a cron expression.").
 		requires("name", "cron_schedule"),
-	row[Get, Trigger]("trigger.get", viewer, read|byName,
+	row[Get, Trigger]("trigger.get", viewer, read|byName|also,
 		"Returns a schedule."),
-	row[TriggerList, Page[Trigger]]("trigger.list", viewer, list,
+	row[TriggerList, Page[Trigger]]("trigger.list", viewer, list|also,
 		"Returns a page of schedules, newest first."),
-	row[TriggerList, Counted]("trigger.count", viewer, scan,
+	row[TriggerList, Counted]("trigger.count", viewer, scan|also,
 		"Counts the schedules that trigger.list would return."),
-	row[TriggerInput, Trigger]("trigger.update", editor, byName|planned,
+	row[TriggerInput, Trigger]("trigger.update", editor, byName|planned|also,
 		"Changes the given fields of a schedule.").
 		notNull("name", "cron_schedule", "active"),
-	row[plannedDelete, Deleted]("trigger.delete", editor, byName|planned,
+	row[plannedDelete, Deleted]("trigger.delete", editor, byName|planned|also,
 		"Deletes a schedule, and cancels its queued runs."),
-	row[Pause, Trigger]("trigger.pause", editor, byName|operates,
+	row[Pause, Trigger]("trigger.pause", editor, byName|operates|also,
 		"Pauses a schedule, until a given time or until it is resumed.").
 		without("keep_messages"),
-	row[Pause, Trigger]("trigger.resume", editor, byName|operates,
+	row[Pause, Trigger]("trigger.resume", editor, byName|operates|also,
 		"Resumes a paused schedule.").
 		without("until", "keep_messages"),
-	row[TriggerRun, Run]("trigger.run", editor, byName|waits|operates,
+	row[TriggerRun, Run]("trigger.run", editor, byName|waits|operates|also,
 		"Starts a manual run of a schedule now."),
-	row[Preview, Previewed]("trigger.preview", viewer, read|byName,
+	row[Preview, Previewed]("trigger.preview", viewer, read|byName|also,
 		"Returns the next due times of a schedule or of a cron expression.").
 		optional("id"),
-	row[TriggerLedger, Ledger]("trigger.ledger", viewer, list|byName,
+	row[TriggerLedger, Ledger]("trigger.ledger", viewer, list|byName|also,
 		"Lists what became of each due time of a schedule in a period, with totals and all changes."),
-	row[TriggerBackfill, Backfilled]("trigger.backfill", editor, byName|dryRun|operates,
+	row[TriggerBackfill, Backfilled]("trigger.backfill", editor, byName|dryRun|operates|also,
 		"Runs a schedule for the due times of a past period that are not done, or cancels such a backfill."),
-	row[TriggerSettle, LedgerRow]("trigger.settle", editor, byName|operates,
+	row[TriggerSettle, LedgerRow]("trigger.settle", editor, byName|operates|also,
 		"Assigns a completed run to a due time of a schedule, or waives that time with a reason.").
 		requires("time"),
 
@@ -332,7 +333,7 @@ var operations = []Operation{
 	row[CancelRuns, CanceledMany]("run.cancel_many", editor, bulk|operates|scoped,
 		"Cancels all unfinished runs that match the filters.").
 		without("brief", "order"),
-	row[Signal, Run]("run.signal", sender, byName|byKey|TraitItemID|TraitSignals,
+	row[Signal, Run]("run.signal", sender, byName|byKey|TraitItemID|TraitSignals|also,
 		"Sends a signal, such as an approval, to an unfinished run; an approver needs no role to send it by id."),
 	row[Skip, Run]("run.skip", editor, byName|byKey|TraitItemID|operates,
 		"Ends the current wait of a run early."),

@@ -49,13 +49,32 @@ func (p SubjectPrefix) LocalSubject(node, user, entity, verb string) string {
 	return p.Subject(user, entity, verb) + "." + node
 }
 
+// tokenSeparator stands between the user and the id of a scoped token in a subject. No id of a user has it.
+const tokenSeparator = "~"
+
+// OfToken returns the beginning of the subjects of a token's requests, such as belfry.api.shop~3f9a1c07b2e4.
+func (p SubjectPrefix) OfToken(token string) string {
+	return p.Service() + ".api." + UserOfToken(token) + SubjectSuffix(token)
+}
+
 // UserOf returns the caller that a request's subject names: a Subject or a LocalSubject.
 func UserOf(subject string) string {
-	token := strings.SplitN(subject, ".", 4)
-	if len(token) < 4 {
+	user, _, _ := strings.Cut(callerOf(subject), tokenSeparator)
+	return user
+}
+
+// TokenOf returns the id of the scoped token that a request's subject names after its user.
+func TokenOf(subject string) (id string, isNamed bool) {
+	_, id, isNamed = strings.Cut(callerOf(subject), tokenSeparator)
+	return id, isNamed
+}
+
+func callerOf(subject string) string {
+	words := strings.SplitN(subject, ".", 4)
+	if len(words) < 4 {
 		return ""
 	}
-	return token[2]
+	return words[2]
 }
 
 var userID = regexp.MustCompile(`^[a-z0-9][a-z0-9_-]{0,62}$`)

@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -11,8 +12,9 @@ func TestUserOfReadsTheUserInASubject(t *testing.T) {
 	for subject, want := range map[string]string{
 		api.DefaultPrefix.Subject("ada", "item", "get"):            "ada",
 		api.DefaultPrefix.LocalSubject("n1", "ada", "item", "get"): "ada",
-		"belfry.api.ada": "",
-		"":               "",
+		"belfry.api.ada~3f9a1c07b2e4.item.get":                     "ada",
+		"belfry.api.ada":                                           "",
+		"":                                                         "",
 	} {
 		if user := api.UserOf(subject); user != want {
 			t.Errorf("the user in %q is %q, want %q", subject, user, want)
@@ -32,5 +34,20 @@ func TestASubjectPrefixIsOneLowerCaseWord(t *testing.T) {
 	}
 	if got := api.SubjectPrefix("night").LocalSubject("n1", "ada", "item", "get"); got != "night.api.ada.item.get.n1" || api.UserOf(got) != "ada" {
 		t.Errorf("the subject of a request to the node n1 is %s, want night.api.ada.item.get.n1", got)
+	}
+}
+
+func TestOnlyAScopedTokenNamesItselfInItsSubjects(t *testing.T) {
+	random := strings.Repeat("A", 26)
+	for token, want := range map[string]bool{
+		api.NewScopedToken("a_b", random): true, api.NewToken("a_b", random): false, api.NewToken("a_b", "SCOPED"+random[6:]): false,
+	} {
+		subject := api.DefaultPrefix.OfToken(token) + ".item.get"
+
+		id, isNamed := api.TokenOf(subject)
+
+		if isNamed != want || want && id != api.HashToken(token)[:12] || api.UserOf(subject) != "a_b" {
+			t.Errorf("%s has the subject %s, want its id there: %t", token, subject, want)
+		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"regexp"
+	"strings"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -25,6 +26,25 @@ var tokenPattern = regexp.MustCompile(`^belfry_([a-z0-9][a-z0-9_-]{0,62})_[A-Z2-
 // NewToken makes a token of a text from crypto/rand.Text. It names its user, so that a caller needs nothing else.
 func NewToken(user, random string) string { return "belfry_" + user + "_" + random }
 
+// scopedMark begins the secret of a scoped token, so that a client can tell its subjects from the token alone.
+const scopedMark = "SCOPED"
+
+// NewScopedToken is NewToken for a token with functions or a project.
+func NewScopedToken(user, random string) string { return NewToken(user, scopedMark+random) }
+
+// SubjectSuffix returns what follows the user in the subjects of a token: ~ID for one of NewScopedToken, and else "".
+func SubjectSuffix(token string) string {
+	const randomLength = 26 // of crypto/rand.Text, which may also begin with the mark
+
+	random, isMarked := strings.CutPrefix(token, NewToken(UserOfToken(token), scopedMark))
+	if !isMarked || len(random) < randomLength {
+		return ""
+	}
+	return tokenSeparator + idOfToken(token)
+}
+
+func idOfToken(token string) string { return eventlog.TokenCreated{Hash: HashToken(token)}.ID() }
+
 // UserOfToken returns the user whom a token names, or "" if the text is no token.
 func UserOfToken(token string) string {
 	if parts := tokenPattern.FindStringSubmatch(token); parts != nil {
@@ -45,7 +65,7 @@ func InboxPrefix(user string) string { return "_INBOX_" + user }
 // TokenInboxPrefix is the part of InboxPrefix that belongs to one token: _INBOX_USER.ID. It works with every token. A narrowed token
 // can read no other part, since that has the responses to the user's other tokens.
 func TokenInboxPrefix(token string) string {
-	return InboxPrefix(UserOfToken(token)) + "." + eventlog.TokenCreated{Hash: HashToken(token)}.ID()
+	return InboxPrefix(UserOfToken(token)) + "." + idOfToken(token)
 }
 
 // LocalInboxPrefix is that of the callers in the process of a node with authentication on. Ids of users have no capitals.
@@ -76,9 +96,16 @@ type TokenCreate struct {
 	// Only narrows the token to these operations, such as item.create. Defaults to all that the user's role allows.
 	Only *[]string `json:"only,omitzero"`
 	// Functions limits the token to the items and runs of these functions. Each is a name, or a pattern such as shop.*.
-	// Such a token works only over HTTP. Defaults to all functions.
+	// Defaults to all functions.
 	Functions *[]string `json:"functions,omitzero"`
+	// Project limits the token to the items and runs of this project. Together with functions, both limits apply.
+	Project string `json:"project,omitzero"`
+	// Also adds operations to a token with functions or a project: run.signal, those of schedules, or all of them as trigger.*.
+	Also *[]string `json:"also,omitzero"`
 }
+
+// IsScoped says whether the request limits its token to functions or to a project.
+func (in TokenCreate) IsScoped() bool { return in.Functions != nil || in.Project != "" }
 
 // TokenInfo describes a token, a session or a link.
 type TokenInfo struct {
@@ -90,13 +117,18 @@ type TokenInfo struct {
 	Expires     eventlog.Time      `json:"expires,omitzero"`   // when it expires; absent for never
 	Only        *[]string          `json:"only,omitzero"`      // the operations of a narrowed token
 	Functions   *[]string          `json:"functions,omitzero"` // the functions to whose work the token is limited
+	Project     string             `json:"project,omitzero"`   // the project to whose work the token is limited
 }
 
 // NewTokenInfo is the response to user.token_create. No other response has the token.
 type NewTokenInfo struct {
 	Token string `json:"token"` // the token itself
 	TokenInfo
-	// Note warns of operations in Only that the user's role does not allow.
+	// SubjectPrefix begins the NATS subjects of its requests, which continue with a dot and the operation.
+	SubjectPrefix string `json:"subject_prefix,omitzero"`
+	// InboxPrefix is the inbox prefix that its NATS client must use.
+	InboxPrefix string `json:"inbox_prefix,omitzero"`
+	// Note warns of operations that the token cannot call, such as those that the user's role does not allow.
 	Note string `json:"note,omitzero"`
 }
 

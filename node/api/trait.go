@@ -52,8 +52,10 @@ const (
 	TraitDelivery
 	// TraitConfidential keeps the body out of the digest of a request. Events have the digest, so their readers could test guesses.
 	TraitConfidential
-	// TraitScoped marks an operation that a token for some functions may have. It must pass each job to access.CheckWork.
+	// TraitScoped marks an operation that a scoped token has by default. It must pass each job to access.Scope.
 	TraitScoped
+	// TraitScopedAlso is TraitScoped for an operation that such a token gets only on request.
+	TraitScopedAlso
 	// TraitSignals makes a key select the run that gets its signals: see projection.State.SignalReceiver.
 	TraitSignals
 )

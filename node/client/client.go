@@ -83,7 +83,7 @@ type Client struct {
 // New returns a Client on a connection that the caller owns and closes. If the connection is lost, a
 // request is retried only after DefaultTimeout.
 func New(nc *nats.Conn, user string) *Client {
-	t := &natsTransport{nc: nc, attempts: &attempts{pending: map[*attempt]struct{}{}}}
+	t := &natsTransport{nc: nc, suffix: subjectSuffix(nc), attempts: &attempts{pending: map[*attempt]struct{}{}}}
 	return &Client{transport: t, user: user, timeout: DefaultTimeout}
 }
 

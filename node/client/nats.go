@@ -17,7 +17,16 @@ import (
 type natsTransport struct {
 	nc       *nats.Conn
 	login    login
+	suffix   string // follows the user in subjects: see api.SubjectSuffix
 	attempts *attempts
+}
+
+// subjectSuffix is "" unless a connection has logged in with a scoped token.
+func subjectSuffix(nc *nats.Conn) string {
+	if nc == nil {
+		return ""
+	}
+	return api.SubjectSuffix(nc.Opts.Token)
 }
 
 func (t *natsTransport) close() { t.nc.Close() }
@@ -28,7 +37,7 @@ func (t *natsTransport) givesUp(f failures) bool {
 }
 
 func (t *natsTransport) send(ctx context.Context, q outgoing) (jsontext.Value, error) {
-	msg := nats.NewMsg(q.prefix.Subject(q.user, q.entity, q.verb))
+	msg := nats.NewMsg(q.prefix.Subject(q.user+t.suffix, q.entity, q.verb))
 	msg.Data = q.body
 	if q.id != "" {
 		msg.Header.Set(api.HeaderRequestID, q.id)

@@ -80,7 +80,7 @@ func connectNATS(ctx context.Context, cfg Config) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	return newOwner(cfg, &natsTransport{nc: nc, login: how, attempts: current}), nil
+	return newOwner(cfg, &natsTransport{nc: nc, suffix: subjectSuffix(nc), login: how, attempts: current}), nil
 }
 
 // connect tries to connect until ctx ends, or once if ctx has no deadline.

@@ -46,7 +46,7 @@ func (t *natsTransport) noReplyError(ctx context.Context, q outgoing, err error,
 	case errors.Is(err, nats.ErrConnectionClosed), errors.Is(err, nats.ErrConnectionDraining):
 		return q.unknownOutcome("the connection was closed")
 	case errors.Is(err, errForbidden) && t.login == loginToken && q.user == t.nc.Opts.User:
-		return api.Errorf(api.Forbidden, "", "NATS does not let this token call %s: if the token is narrowed, use one that allows it; if it is limited to functions, use the HTTP address; otherwise check --prefix", q.name())
+		return api.Errorf(api.Forbidden, "", "NATS does not let this token call %s: if the token is narrowed, use one that allows it; if release 0.7.0 has limited it to functions, create it again or use the HTTP address; otherwise check --prefix", q.name())
 	case errors.Is(err, errForbidden):
 		return api.Errorf(api.Forbidden, "", "NATS does not let this connection ask as user %q: use --user or Config.User with the user of its credentials, and check --prefix", q.user)
 	case errors.Is(err, errLost), errors.Is(err, nats.ErrDisconnected):

@@ -64,10 +64,7 @@ func Decide(state *projection.State, c Command) ([]eventlog.Event, error) {
 		}
 	}
 
-	if err := checkScope(state, c); err != nil {
-		return nil, err
-	}
-	return c.decide(state)
+	return decideInScope(state, c)
 }
 
 // event makes an event without id, source and prev, which its commit adds.

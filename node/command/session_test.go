@@ -93,7 +93,7 @@ func TestTheTokensOfAUserAreBounded(t *testing.T) {
 
 func TestTheExpiryOfATokenIsChecked(t *testing.T) {
 	for expires, valid := range map[string]bool{"": true, "90d": true, "2027-02-01 12:00": true, "0s": false, "-1h": false, "2026-01-01T00:00:00Z": false, "soon": false} {
-		if _, err := command.NewCreateToken(newLogins().by(), api.TokenCreate{Expires: expires}, "hash"); valid && err != nil || !valid && !api.Is(err, api.InvalidTime) {
+		if _, err := command.NewCreateToken(newLogins().by(), api.TokenCreate{Expires: expires}, "hash", true); valid && err != nil || !valid && !api.Is(err, api.InvalidTime) {
 			t.Errorf("%q: got %v", expires, err)
 		}
 	}

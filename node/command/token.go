@@ -80,16 +80,19 @@ func (by By) checkPace(u *projection.User) error {
 // CreateToken gives a user a token or a link.
 type CreateToken struct {
 	By
-	ID        string // of the user
-	Token     eventlog.TokenCreated
-	Only      *[]string // the operations of a narrowed token
-	Functions *[]string // the functions to whose work it is limited
+	ID    string // of the user
+	Token eventlog.TokenCreated
+	Only  *[]string             // the operations of a narrowed token
+	Scope *eventlog.TokenScoped // nil unless the token is scoped
+	// Note tells the caller of a default operation that the token does not get.
+	Note string
 	// Machine is the actor of the event if the request came with local access. The user of By then only stands for its rights.
 	Machine string
 }
 
-// NewCreateToken makes the command of user.token_create, for the token with this hash.
-func NewCreateToken(by By, in api.TokenCreate, hash string) (c CreateToken, err error) {
+// NewCreateToken makes the command of user.token_create, for the token with this hash. isUpgraded says that no member
+// runs release 0.7.0.
+func NewCreateToken(by By, in api.TokenCreate, hash string, isUpgraded bool) (c CreateToken, err error) {
 	c = CreateToken{By: by, ID: in.ID, Token: eventlog.TokenCreated{Hash: hash, Kind: eventlog.TokenPlain, Name: in.Name}}
 	if in.Only != nil {
 		only, err := parseOnly(*in.Only)
@@ -99,10 +102,8 @@ func NewCreateToken(by By, in api.TokenCreate, hash string) (c CreateToken, err 
 		c.Only = &only
 	}
 
-	if in.Functions != nil {
-		if err := c.scopeTo(*in.Functions); err != nil {
-			return c, err
-		}
+	if err := c.scopeTo(in, isUpgraded); err != nil {
+		return c, err
 	}
 
 	if err := checkText("name", in.Name, 0, api.NameLengthMax); err != nil || in.Expires == "" {
@@ -145,8 +146,8 @@ func (c CreateToken) decide(state *projection.State) ([]eventlog.Event, error) {
 	if c.Only != nil {
 		payloads = append(payloads, &eventlog.TokenNarrowed{Token: c.Token.ID(), Only: *c.Only})
 	}
-	if c.Functions != nil {
-		payloads = append(payloads, &eventlog.TokenScoped{Token: c.Token.ID(), Patterns: *c.Functions})
+	if c.Scope != nil {
+		payloads = append(payloads, c.Scope)
 	}
 
 	author := c.By

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -35,9 +36,48 @@ func parseOnly(names []string) ([]string, error) {
 // tokenFunctionsMax bounds the functions of a token, since each of its requests compares them all.
 const tokenFunctionsMax = 100
 
-// scopeTo limits a token to some functions. It also narrows the token to operations that respect this limit. So the token
-// gives no login, and gains no operation in an upgrade.
-func (c *CreateToken) scopeTo(patterns []string) error {
+// followsOutcomes is the default operation of a scoped token that release 0.7.0 would not limit.
+const followsOutcomes = "audit.events"
+
+// scopeTo limits a token to the functions and the project of a request. It also narrows the token to operations that respect
+// this limit. So the token gives no login, and gains no operation in an upgrade.
+func (c *CreateToken) scopeTo(in api.TokenCreate, isUpgraded bool) error {
+	if !in.IsScoped() {
+		return must(in.Also == nil, api.Invalid, "also", "also adds operations to a scoped token: give functions or project, or list the operations in only")
+	}
+
+	scope := &eventlog.TokenScoped{Token: c.Token.ID(), Project: in.Project}
+	if err := checkText("project", in.Project, 0, api.NameLengthMax); err != nil {
+		return err
+	}
+	if in.Functions != nil {
+		if err := checkTokenFunctions(*in.Functions); err != nil {
+			return err
+		}
+		scope.Patterns = slices.Compact(slices.Sorted(slices.Values(*in.Functions)))
+	}
+
+	only, err := c.scopedOperations(in.Also)
+	if err != nil {
+		return err
+	}
+	if !isUpgraded && in.Only == nil && in.Also == nil { // so a script that makes such tokens works during an upgrade
+		only = slices.DeleteFunc(only, func(name string) bool { return name == followsOutcomes })
+		c.Note = "the token cannot call " + followsOutcomes + ", because some nodes run an earlier release: create another one after their upgrade"
+	}
+
+	for _, name := range only {
+		if name == followsOutcomes || api.OperationOf(name).Has(api.TraitScopedAlso) {
+			scope.Also = append(scope.Also, name)
+		}
+	}
+
+	c.Only = &only
+	c.Scope = scope
+	return nil
+}
+
+func checkTokenFunctions(patterns []string) error {
 	if len(patterns) == 0 || len(patterns) > tokenFunctionsMax {
 		return api.Errorf(api.Invalid, "functions", "functions has %d entries: give 1 to %d names, or patterns such as shop.*", len(patterns), tokenFunctionsMax)
 	}
@@ -50,24 +90,44 @@ func (c *CreateToken) scopeTo(patterns []string) error {
 			return api.Errorf(api.Invalid, "functions", "%s has a * before its end: give a name, or a pattern such as shop.*", show(pattern))
 		}
 	}
-
-	allowed := scopedOperations()
-	if c.Only == nil {
-		c.Only = &allowed
-	}
-	for _, name := range *c.Only {
-		if !slices.Contains(allowed, name) {
-			return api.Errorf(api.Invalid, "only", "%s cannot be limited to functions: create another token for it, or choose from %s", name, strings.Join(allowed, ", "))
-		}
-	}
-
-	c.Functions = new(slices.Compact(slices.Sorted(slices.Values(patterns))))
 	return nil
 }
 
-func scopedOperations() (names []string) {
+// scopedOperations returns the sorted operations of a scoped token: Only or else the defaults, and those that also adds.
+func (c *CreateToken) scopedOperations(also *[]string) ([]string, error) {
+	only := operationsWith(api.TraitScoped)
+	allowed := slices.Concat(only, operationsWith(api.TraitScopedAlso))
+	if c.Only != nil {
+		only = *c.Only
+	}
+
+	for _, name := range only {
+		if !slices.Contains(allowed, name) {
+			return nil, api.Errorf(api.Invalid, "only", "%s cannot be limited to a scope: create another token for it, or choose from %s", name, strings.Join(allowed, ", "))
+		}
+	}
+	if also == nil {
+		return only, nil
+	}
+	if len(*also) == 0 {
+		return nil, api.Errorf(api.Invalid, "also", "also is empty: give trigger.* or run.signal, or leave it out")
+	}
+
+	for _, pattern := range *also {
+		added := slices.DeleteFunc(slices.Clone(allowed), func(name string) bool {
+			return pattern != name && (pattern != "trigger.*" || !strings.HasPrefix(name, "trigger."))
+		})
+		if len(added) == 0 {
+			return nil, api.Errorf(api.Invalid, "also", "%s cannot be added to a scoped token: give run.signal, trigger.*, or an operation such as trigger.list", show(pattern))
+		}
+		only = slices.Concat(only, added)
+	}
+	return slices.Compact(slices.Sorted(slices.Values(only))), nil
+}
+
+func operationsWith(trait api.Trait) (names []string) {
 	for _, operation := range api.Operations() {
-		if operation.Has(api.TraitScoped) {
+		if operation.Has(trait) {
 			names = append(names, operation.Name)
 		}
 	}

@@ -15,18 +15,34 @@ import (
 // Decrypt returns data with its true values. Only checks may read them, since an event must not depend on a key.
 type Decrypt func(jsontext.Value) (jsontext.Value, error)
 
-func (by By) isScoped() bool { return by.Scope.IsLimited() }
+func (by By) author() By { return by }
 
-// checkScope keeps a token for some functions away from all other work, and refuses the commands that it does not know.
-// It sees the same state as the decision, so no key can pass to another job in between.
-func checkScope(state *projection.State, c Command) error {
-	if author, ok := c.(interface{ isScoped() bool }); !ok || !author.isScoped() {
-		return nil
+// decideInScope keeps a request with a limited scope away from all other work. Its checks see the same state as the
+// decision, so no key can pass to another job in between.
+func decideInScope(state *projection.State, c Command) ([]eventlog.Event, error) {
+	of, ok := c.(interface{ author() By })
+	if !ok || !of.author().Scope.IsLimited() {
+		return c.decide(state)
 	}
 
+	if entity, _ := c.Target(); entity == eventlog.EntityTrigger {
+		return of.author().decideSchedule(state, c)
+	}
+	if err := checkScope(state, c); err != nil {
+		return nil, err
+	}
+	return c.decide(state)
+}
+
+// checkScope refuses a command about work outside its scope, and the commands that it does not know.
+func checkScope(state *projection.State, c Command) error {
 	switch c := c.(type) {
+	case Refused:
+		return nil // it stores nothing, and its own error says more
 	case CancelJob:
 		return c.checkJobs(state, state.Job(c.ID))
+	case SignalRun:
+		return c.checkSignal(state)
 	case Create:
 		if item, ok := c.record.(*itemDraft); ok && item.Function != (eventlog.Ref{}) {
 			return cmp.Or(
@@ -43,7 +59,20 @@ func checkScope(state *projection.State, c Command) error {
 			)
 		}
 	}
-	return api.Errorf(api.Forbidden, "", "this token can only enqueue and cancel the work of its functions: use another token")
+	return api.Errorf(api.Forbidden, "", "this change cannot be limited to the scope of this token: use another token")
+}
+
+func (c SignalRun) checkSignal(state *projection.State) error {
+	job := state.JobOf(c.Request.ID)
+	if err := c.checkJobs(state, job); err != nil || job == nil {
+		return err
+	}
+
+	data, err := c.trueValues(c.Request.Data)
+	if err != nil {
+		return err
+	}
+	return c.checkFiles(state, eventlog.Ref{ID: job.Target}, data)
 }
 
 func (by By) checkJobs(state *projection.State, jobs ...*projection.Job) error {
@@ -56,14 +85,24 @@ func (by By) checkJobs(state *projection.State, jobs ...*projection.Job) error {
 }
 
 // checkNew checks the data that the code will get, because an encrypted value may name tasks or files.
-func (by By) checkNew(state *projection.State, started, named eventlog.Ref, data jsontext.Value) (err error) {
-	if encrypted.In(data) {
-		data, err = by.Decrypt(data)
-		if err != nil {
-			return api.Errorf(api.Forbidden, "data", "this node cannot decrypt the data to check it for this token: give all nodes the same secrets.key")
-		}
+func (by By) checkNew(state *projection.State, started, named eventlog.Ref, data jsontext.Value) error {
+	data, err := by.trueValues(data)
+	if err != nil {
+		return err
 	}
 	return cmp.Or(by.checkStart(state, started, data), by.checkFiles(state, named, data))
+}
+
+func (by By) trueValues(data jsontext.Value) (jsontext.Value, error) {
+	if !encrypted.In(data) {
+		return data, nil
+	}
+
+	data, err := by.Decrypt(data)
+	if err != nil {
+		return nil, api.Errorf(api.Forbidden, "data", "this node cannot decrypt the data to check it for this token: give all nodes the same secrets.key")
+	}
+	return data, nil
 }
 
 // checkStart checks the function of new work, and the further tasks that Celery would start because its data names them.
@@ -79,7 +118,7 @@ func (by By) checkStart(state *projection.State, function eventlog.Ref, data jso
 
 	further, err := celery.Tasks(name, data)
 	if err != nil {
-		return api.Errorf(api.Forbidden, "data", "Belfry cannot tell which tasks this Celery message starts, because %v: change that, or use a token without functions", err)
+		return api.Errorf(api.Forbidden, "data", "Belfry cannot tell which tasks this Celery message starts, because %v: change that, or use a token without a scope", err)
 	}
 
 	for _, task := range further {

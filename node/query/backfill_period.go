@@ -19,7 +19,7 @@ import (
 // planPeriod is PlanBackfill for a request without missing. It leaves errors in the request to the command.
 func (rd *Reader) planPeriod(ctx context.Context, by Caller, c *command.BackfillTrigger) (plan api.Backfilled, _ error) {
 	var t *projection.Trigger
-	err := rd.Read(ctx, by, func(st *projection.State) {
+	err := rd.readWork(ctx, by, c.Request.ID, func(st *projection.State) {
 		if found := st.Trigger(c.Request.ID); found != nil {
 			t = new(found.Copy())
 		}

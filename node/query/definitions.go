@@ -90,7 +90,8 @@ func (rd *Reader) triggerFilter(ctx context.Context, by Caller, in api.TriggerLi
 	}, err
 }
 
-// scanTriggers takes something of each trigger that matches, the newest first, up to a limit. take runs with the state's lock.
+// scanTriggers takes something of each trigger in the caller's scope that matches, the newest first, up to a limit.
+// take runs with the state's lock.
 func scanTriggers[T any](ctx context.Context, rd *Reader, by Caller, after projection.Cursor, limit int,
 	match func(*projection.Trigger) bool, take func(*projection.Trigger, *projection.State) T,
 ) (all []T, err error) {
@@ -99,7 +100,7 @@ func scanTriggers[T any](ctx context.Context, rd *Reader, by Caller, after proje
 		err = rd.Read(ctx, by, func(st *projection.State) {
 			all = all[:before] // a view may be called again
 			_, after, done = st.ScanTriggers(from, triggerSteps, 1, func(t *projection.Trigger) (enough bool) {
-				if match(t) {
+				if match(t) && by.Scope.AllowsSchedule(st, t) {
 					all = append(all, take(t, st))
 				}
 				return len(all) == limit

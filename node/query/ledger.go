@@ -42,6 +42,11 @@ func (rd *Reader) LedgerRow(ctx context.Context, by Caller, trigger, at string) 
 }
 
 func (rd *Reader) withLedger(ctx context.Context, by Caller, id string, now eventlog.Time, read func(*ledger.Ledger, *projection.Snapshot) error) error {
+	allowed, err := rd.ledgerTargets(ctx, by, id)
+	if err != nil {
+		return err
+	}
+
 	return rd.scheduler.Query(ctx, func(v *projection.Snapshot) error {
 		if err := rd.Check(by); err != nil {
 			return err
@@ -51,8 +56,31 @@ func (rd *Reader) withLedger(ctx context.Context, by Caller, id string, now even
 		if err != nil {
 			return err
 		}
+		if allowed != nil && !l.LimitTo(allowed) {
+			return api.Errorf(api.Forbidden, "", "this schedule has run work outside the scope of the request: read its ledger without a project, and with a token without a scope")
+		}
 		return read(l, v)
 	})
+}
+
+// ledgerTargets refuses a schedule outside the caller's scope. It returns a test for the functions and automations that the
+// ledger may show, or nil if it may show all.
+func (rd *Reader) ledgerTargets(ctx context.Context, by Caller, id string) (allowed func(target string) bool, err error) {
+	if !by.Scope.IsLimited() {
+		return nil, nil
+	}
+
+	err = rd.readWork(ctx, by, id, func(st *projection.State) {
+		targets := by.Scope.Targets(st)
+		t := st.Trigger(id)
+
+		current := ""
+		if t != nil {
+			current = t.Target()
+		}
+		allowed = func(target string) bool { return target == current || targets.HasAll(target) }
+	})
+	return allowed, err
 }
 
 // nameLedger adds the last names of the users, functions and automations on a page.

@@ -9,7 +9,7 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// readWork is Read for a view of the item or the run with an id. It also fails if the job is outside the caller's scope.
+// readWork is Read for a view of the item, the run or the schedule with an id. It also fails if that is outside the caller's scope.
 func (rd *Reader) readWork(ctx context.Context, by Caller, id string, view scheduler.View) error {
 	if !by.Scope.IsLimited() {
 		return rd.Read(ctx, by, view)
@@ -17,7 +17,7 @@ func (rd *Reader) readWork(ctx context.Context, by Caller, id string, view sched
 
 	var refusal error
 	err := rd.Read(ctx, by, func(st *projection.State) {
-		refusal = by.Scope.CheckJob(st, st.JobOf(id))
+		refusal = cmp.Or(by.Scope.CheckJob(st, st.JobOf(id)), by.Scope.CheckSchedule(st, st.Trigger(id)))
 		if refusal == nil {
 			view(st)
 		}

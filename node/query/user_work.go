@@ -187,5 +187,8 @@ func (w *UserWork) findTokens(users userSet, user string) {
 
 // TokenInfo describes a token without its hash.
 func TokenInfo(t projection.Token) api.TokenInfo {
-	return api.TokenInfo{ID: t.ID(), Kind: t.Kind, Name: t.Name, CreatedDate: t.Created, CreatedBy: t.CreatedBy, Expires: t.Expires, Only: t.Only, Functions: t.Functions}
+	return api.TokenInfo{
+		ID: t.ID(), Kind: t.Kind, Name: t.Name, CreatedDate: t.Created, CreatedBy: t.CreatedBy, Expires: t.Expires,
+		Only: t.Only, Functions: t.Functions, Project: t.Project,
+	}
 }

@@ -30,7 +30,7 @@ func TestWhatIsAliveSurvivesManyCuts(t *testing.T) {
 			h.createFunction(name, "1s")
 		}
 		h.createLimit(`"functions":["slack"],"rate":"10/s"`)
-		token, err := command.NewCreateToken(h.by("admin"), api.TokenCreate{ID: "admin", Name: "ci"}, strings.Repeat("a", 64))
+		token, err := command.NewCreateToken(h.by("admin"), api.TokenCreate{ID: "admin", Name: "ci"}, strings.Repeat("a", 64), true)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -76,11 +76,17 @@ func (s *Service) mayReply(subject, reply string) bool {
 		return true
 	}
 	user := api.UserOf(subject)
-	inbox, _, _ := strings.Cut(reply, ".")
-	if inbox == api.LocalInboxPrefix || inbox == api.InboxPrefix(user) {
+	inbox := api.InboxPrefix(user)
+	id, isScoped := api.TokenOf(subject)
+	if isScoped {
+		inbox += "." + id
+	}
+
+	begins := func(prefix string) bool { return reply == prefix || strings.HasPrefix(reply, prefix+".") }
+	if begins(inbox) || !isScoped && begins(api.LocalInboxPrefix) {
 		return true
 	}
-	s.cfg.Logins.Refused(api.Errorf(api.Forbidden, "", "the reply subject is not in the caller's inbox: give the client the inbox prefix %s", api.InboxPrefix(user)), "user", user)
+	s.cfg.Logins.Refused(api.Errorf(api.Forbidden, "", "the reply subject is not in the caller's inbox: give the client the inbox prefix %s", inbox), "user", user)
 	return false
 }
 
@@ -160,7 +166,7 @@ func (s *Service) answer(name, id string, m *nats.Msg, from sender) {
 		r.reply = from.reply
 		r.isGone = from.isGone
 		r.trace = protocol.ReadTrace(m.Header)
-		r.token, err = s.tokenOf(ctx, r, m.Header.Get(protocol.HeaderToken))
+		r.token, err = s.tokenOfMessage(ctx, r, m)
 	}
 	if err == nil {
 		answer, err = s.carryOut(ctx, r, wait)

@@ -26,6 +26,7 @@ type tokens struct {
 	changer   *changer
 	site      string
 	issuer    string
+	prefix    api.SubjectPrefix
 }
 
 func (h *tokens) verbs() map[string]verb {
@@ -69,17 +70,47 @@ func (h *tokens) create(ctx context.Context, r *request, in api.TokenCreate) (an
 	if r.body.Kind("functions") == jsontext.KindNull {
 		in.Functions = &[]string{}
 	}
+	if r.body.Has("project") && strings.TrimSpace(in.Project) == "" {
+		return nil, api.Errorf(api.Invalid, "project", "project is empty: give the name of a project, or leave it out for all projects")
+	}
 
 	in.ID = cmp.Or(in.ID, r.user)
 	token := api.NewToken(in.ID, rand.Text())
-	c, err := command.NewCreateToken(h.anew(r), in, api.HashToken(token))
+	if in.IsScoped() {
+		token = api.NewScopedToken(in.ID, rand.Text())
+	}
+
+	pending := h.scheduler.CheckLevel(eventlog.LevelSafeDefaults)
+	c, err := command.NewCreateToken(h.anew(r), in, api.HashToken(token), !api.Is(pending, api.UpgradePending))
 	if err != nil {
 		return nil, err
 	}
 
 	c.Machine = r.machine
-	info := query.TokenInfo(projection.Token{TokenCreated: c.Token, Created: c.Now, CreatedBy: cmp.Or(c.Machine, c.User), Only: c.Only, Functions: c.Functions})
-	return api.NewTokenInfo{Token: token, TokenInfo: info, Note: h.beyondRole(c)}, h.storeAnew(ctx, r, c)
+	stored := projection.Token{TokenCreated: c.Token, Created: c.Now, CreatedBy: cmp.Or(c.Machine, c.User), Only: c.Only}
+	if c.Scope != nil {
+		stored.SetScope(c.Scope)
+	}
+
+	return api.NewTokenInfo{
+		Token: token, TokenInfo: query.TokenInfo(stored), Note: cmp.Or(h.beyondRole(c), c.Note, h.unknownProject(in.Project)),
+		SubjectPrefix: h.prefix.OfToken(token), InboxPrefix: api.TokenInboxPrefix(token),
+	}, h.storeAnew(ctx, r, c)
+}
+
+// unknownProject warns of a mistyped project. It is no error, since a token may be created before the first apply.
+func (h *tokens) unknownProject(project string) (note string) {
+	if project == "" {
+		return ""
+	}
+
+	isOfProject := func(r projection.Record) bool { return access.ProjectOf(r) == project }
+	_ = h.scheduler.Look(func(st *projection.State) { // after a defect, the response has no note
+		if !slices.ContainsFunc(st.Records(eventlog.EntityFunction), isOfProject) {
+			note = fmt.Sprintf("no function is in the project %q yet: check the name, or apply the project", project)
+		}
+	})
+	return note
 }
 
 // beyondRole warns of the operations of a narrowed token that its user's role refuses. They are no error, since roles change.

@@ -5,13 +5,35 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/nats-io/nats.go"
+
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/api/protocol"
+	"github.com/belfryhq/belfry/node/auth/access"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
 )
 
 // tokenID matches the last word of an api.TokenInboxPrefix.
 var tokenID = regexp.MustCompile(`^[0-9a-f]{12}$`)
+
+// tokenOfMessage is tokenOf for a message. The subject of a scoped token overrules all else, since NATS lets the token
+// publish nowhere else. So its scope also holds for a request without a reply subject.
+func (s *Service) tokenOfMessage(ctx context.Context, r *request, m *nats.Msg) (projection.Token, error) {
+	id, isNamed := api.TokenOf(m.Subject)
+	if !isNamed {
+		return s.tokenOf(ctx, r, m.Header.Get(protocol.HeaderToken))
+	}
+	if !tokenID.MatchString(id) {
+		return projection.Token{}, api.Errorf(api.Unauthorized, "", "the subject has no id of a token after its ~: use the subject_prefix of user.token_create")
+	}
+
+	token, err := findToken(ctx, s.cfg.Scheduler, r.user, id)
+	if err != nil {
+		return token, err
+	}
+	return token, access.CheckToken(token, r.verb) // an external NATS does not know its operations
+}
 
 // tokenOf returns the token of a request, or the zero value if none limits it. named is the id that the web server has sent.
 //

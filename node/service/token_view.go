@@ -161,6 +161,12 @@ func checkShown(st *projection.State, scope access.Scope, typed any) error {
 		return check(r.Function, r.Automation, r.TaskAliases)
 	case *api.Run:
 		return check(r.Function, r.Automation, r.TaskAliases)
+	case *api.Trigger:
+		t := projection.Trigger{TriggerSpec: r.TriggerSpec}
+		t.RunningUser = eventlog.UserID(r.RunningUser.ID)
+		return scope.CheckSchedule(st, &t)
+	case *api.LedgerRow: // each request reads it again, within its scope
+		return nil
 	}
 	return scope.ErrOtherWork()
 }

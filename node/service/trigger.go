@@ -100,7 +100,7 @@ func (h *triggers) preview(ctx context.Context, r *request, in api.Preview) (any
 	var refusal error
 	err = h.reader.Read(ctx, r.caller(), func(st *projection.State) {
 		if t := st.Trigger(in.ID); t != nil || in.ID == "" {
-			refusal = p.Of(st, t)
+			refusal = cmp.Or(r.scope().CheckSchedule(st, t), p.Of(st, t))
 		} else {
 			refusal = api.Errorf(api.NotFound, "id", "there is no schedule %q: see trigger.list", in.ID)
 		}

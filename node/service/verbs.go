@@ -53,7 +53,7 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 			add(kind.Entity, verbs)
 		}
 	}
-	tokens := &tokens{scheduler: sched, reader: reader, changer: changer, site: cfg.Site, issuer: cfg.Issuer}
+	tokens := &tokens{scheduler: sched, reader: reader, changer: changer, site: cfg.Site, prefix: api.SubjectPrefix(cfg.Prefix), issuer: cfg.Issuer}
 	add(eventlog.EntityUser, tokens.verbs())
 	add(eventlog.EntityTrigger, (&triggers{records: of[eventlog.EntityTrigger], reader: reader, changer: changer}).verbs())
 	add(eventlog.EntityItem, (&items{records: of[eventlog.EntityItem], scheduler: sched, reader: reader, changer: changer}).verbs())
@@ -106,7 +106,7 @@ func (ch *changer) withTraits(operation api.Operation, do verb) verb {
 
 // doorVerbs are the requests that only a node sends, after its own checks. They have no subject for callers.
 func doorVerbs(cfg Config, changer *changer, hooks *hooks) map[string]verb {
-	tokens := &tokens{scheduler: cfg.Scheduler, reader: changer.reader, changer: changer, site: cfg.Site}
+	tokens := &tokens{scheduler: cfg.Scheduler, reader: changer.reader, changer: changer, site: cfg.Site, prefix: api.SubjectPrefix(cfg.Prefix)}
 	return map[string]verb{
 		protocol.LocalPrefix + "token_create": onMachine(changer.reader, tokens.create),
 		protocol.LocalPrefix + "link":         onMachine(changer.reader, tokens.link),

@@ -44,7 +44,7 @@ func (s *Server) admit(verb string, next http.HandlerFunc) http.HandlerFunc {
 		case verb != "" && !access.May(caller.User, verb):
 			err = api.Errorf(api.Forbidden, "", "%s needs the right to %s, which the role %s does not have: ask a superuser for another role", r.URL.Path, verb, access.RoleOf(caller.User))
 		case caller.Token.IsScoped() && !slices.Contains(scopedRoutes, r.Pattern):
-			err = api.Errorf(api.Forbidden, "", "%s is not limited to the functions of this token: use another token", r.URL.Path)
+			err = api.Errorf(api.Forbidden, "", "%s is not limited to the scope of this token: use another token", r.URL.Path)
 		default:
 			err = checkToken(caller.Token, verb, r)
 		}

@@ -70,13 +70,67 @@ func TestTokensDoNotReachOtherWorkAtAnyListener(t *testing.T) {
 	if a := d.send("POST /api/item/list", "{}", append(bearer(scoped), web.HeaderSeq, "0")...); a.status != http.StatusOK || strings.Contains(a.body, "confidential") {
 		t.Errorf("a shared list: got %d %s, want no items", a.status, a.body)
 	}
+}
 
-	// 4. It has no rights on NATS, and the CLI says so.
-	if !d.violates(scoped, publishing("belfry.api.admin.item.cancel", `{"key":"k"}`)) || !d.violates(scoped, subscribing("belfry.feed.>")) {
-		t.Error("the token works over NATS")
+func TestAScopedTokenWorksOverNATSAndStaysInItsScope(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	d := startClosed(t, "--no-exec")
+	d.do("function.create", `{"name":"pay","code":"pass"}`)
+	d.do("function.create", `{"name":"shop.mail","code":"pass"}`)
+	other := d.do("item.create", `{"name":"n","function":"pay","after":"1h","key":"k"}`)["id"]
+	full := d.do("user.token_create", `{}`)
+	second := d.do("user.token_create", `{"functions":["pay"]}`)
+	made := d.do("user.token_create", `{"functions":["shop.*"],"also":["trigger.*"]}`)
+	token, own := made["token"], made["subject_prefix"]
+
+	// 1. Any client can use the two prefixes, and a header cannot name another token.
+	nc := d.ConnWith(token, nats.CustomInboxPrefix(made["inbox_prefix"]))
+	for _, step := range [][3]string{
+		{"item.create", `{"name":"n","function":"shop.mail","after":"1h"}`, "Queued"},
+		{"item.create", `{"name":"n","function":"pay","after":"1h"}`, "forbidden"},
+		{"trigger.create", `{"name":"n","function":"shop.mail","cron_schedule":"@yearly"}`, `"active":true`},
+		{"item.count", `{}`, `"count":1`},
+	} {
+		reply, err := nc.RequestMsg(&nats.Msg{Subject: own + "." + step[0], Data: []byte(step[1]), Header: nats.Header{"Belfry-Token": {full["id"]}}}, wait.Timeout)
+		if err != nil || !strings.Contains(string(reply.Data), step[2]) {
+			t.Fatalf("%v: got %v, %v", step, reply, err)
+		}
 	}
-	if out, _ := d.belfry(d.URL, scoped, "item", "list"); !strings.Contains(out, "HTTP address") {
-		t.Errorf("got %q, want the advice to use HTTP", out)
+
+	// 2. The CLI, and so the Go client, finds them by itself.
+	for _, address := range []string{d.URL, "http://" + d.HTTP} {
+		if out := d.mustBelfry(address, token, "item", "list"); !strings.Contains(out, "shop.mail") || strings.Contains(out, other) {
+			t.Errorf("the items at %s are %q, want only those of shop.mail", address, out)
+		}
 	}
-	d.mustBelfry("http://"+d.HTTP, scoped, "item", "list")
+
+	// 3. The node refuses a request for other work without a reply subject, and drops one with the inbox of another token.
+	refusals := d.refusals(api.Forbidden)
+	for _, reply := range []string{"", full["inbox_prefix"] + ".x", api.InboxPrefix(api.Admin) + ".x", api.LocalInboxPrefix + ".x"} {
+		if err := nc.PublishRequest(own+".item.cancel", reply, []byte(`{"key":"k"}`)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	wait.Until(t, "the node has refused all four", func() bool { return d.refusals(api.Forbidden) >= refusals+4 })
+
+	// 4. NATS refuses all other subjects.
+	for name, do := range map[string]func(*nats.Conn) error{
+		"the prefix of its user":      publishing("belfry.api.admin.item.cancel", `{"key":"k"}`),
+		"the prefix of another token": publishing(second["subject_prefix"]+".item.cancel", `{"key":"k"}`),
+		"another operation":           publishing(own+".function.update", `{}`),
+		"a message of the log":        publishing("$JS.API.STREAM.MSG.GET.BELFRY_EVENTS", `{"seq":1}`),
+		"the feed":                    subscribing("belfry.feed.>"),
+		"the requests of others":      subscribing("belfry.api.>"),
+		"the inbox of its user":       subscribing(api.InboxPrefix(api.Admin) + ".>"),
+		"the inbox of another token":  subscribing(second["inbox_prefix"] + ".>"),
+	} {
+		if !d.violates(token, do) {
+			t.Errorf("the token reaches %s", name)
+		}
+	}
+
+	if status := d.do("item.get", `{"key":"k"}`)["status"]; status != "Queued" {
+		t.Errorf("the item of the other function is %s, want Queued", status)
+	}
 }

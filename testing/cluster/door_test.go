@@ -157,12 +157,20 @@ func publishing(subject, body string) func(*nats.Conn) error {
 	return func(nc *nats.Conn) error { return nc.Publish(subject, []byte(body)) }
 }
 
-func (d doors) wantRefusals(code api.Code, least int) {
+// refusals returns the number of refusals with a code that /metrics has counted.
+func (d doors) refusals(code api.Code) (count int) {
 	d.t.Helper()
 	found := regexp.MustCompile(`belfry_access_refusals_total\{code="` + string(code) + `"\} (\d+)`).FindStringSubmatch(d.send("GET /metrics", "", bearer(d.admin)...).body)
-	var count int
-	if found == nil || json.Unmarshal([]byte(found[1]), &count) != nil || count < least {
-		d.t.Errorf("/metrics counts %v refusals with %s, want at least %d", found, code, least)
+	if found != nil {
+		_ = json.Unmarshal([]byte(found[1]), &count) // it has only digits
+	}
+	return count
+}
+
+func (d doors) wantRefusals(code api.Code, least int) {
+	d.t.Helper()
+	if count := d.refusals(code); count < least {
+		d.t.Errorf("/metrics counts %d refusals with %s, want at least %d", count, code, least)
 	}
 }
 

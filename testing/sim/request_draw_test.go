@@ -247,6 +247,8 @@ func (d *drawer) draw() (verb string, in body) {
 		in = body{"id": d.name("user"), "name": d.name("name"), "team": d.name("team")}
 	case verb == "user.set_role":
 		in = body{"id": d.id("user"), "role": pick(d.random, []string{"none", "viewer", "sender", "auditor", "operator", "editor", "maintainer"})}
+	case verb == "user.token_create":
+		in = pick(d.random, []body{{}, {"functions": []string{"shop.*"}}, {"project": "shop", "also": []string{"trigger.*"}}})
 	case verb == "user.token_delete":
 		in = body{"id": d.id("user"), "token": d.id("user")} // the ids of tokens are remembered with those of users
 	case verb == "trigger.create":

@@ -30,6 +30,11 @@ func (s Scope) IsLimited() bool { return s.Functions != nil || s.hasProject() }
 
 func (s Scope) hasProject() bool { return s.TokenProject != "" || s.Project != "" }
 
+// isIn says whether the projects of the scope allow the records of a project.
+func (s Scope) isIn(project string) bool {
+	return (s.TokenProject == "" || s.TokenProject == project) && (s.Project == "" || s.Project == project)
+}
+
 // ProjectOf returns the project that has applied a function or an automation, or "". The record may be nil.
 func ProjectOf(target projection.Record) string {
 	var applied *eventlog.Applied
@@ -63,6 +68,30 @@ func (s Scope) CheckTarget(state *projection.State, id string) error {
 // CheckJob refuses an item or a run outside the scope. The job may be nil. The error tells nothing about it.
 func (s Scope) CheckJob(state *projection.State, job *projection.Job) error {
 	if !s.IsLimited() || job == nil || s.reach(state, state.Target(job)).has(job.Runner == s.User) {
+		return nil
+	}
+	return s.ErrOtherWork()
+}
+
+// AllowsSchedule says whether the scope covers a schedule. A schedule is in the project that has applied it, or else in that
+// of its function. A token needs the function in any case, because it could make the schedule run that with other data.
+func (s Scope) AllowsSchedule(state *projection.State, t *projection.Trigger) bool {
+	if !s.IsLimited() {
+		return true
+	}
+
+	if t.Applied != nil {
+		if !s.isIn(t.Applied.Project) {
+			return false
+		}
+		s.Project = ""
+	}
+	return s.reach(state, targetByID(state, t.Target())).has(t.Runner() == s.User)
+}
+
+// CheckSchedule refuses a schedule outside the scope. The schedule may be nil. The error tells nothing about it.
+func (s Scope) CheckSchedule(state *projection.State, t *projection.Trigger) error {
+	if t == nil || s.AllowsSchedule(state, t) {
 		return nil
 	}
 	return s.ErrOtherWork()
@@ -124,7 +153,7 @@ func (s Scope) reach(state *projection.State, target projection.Record) reach {
 
 	project := ProjectOf(target)
 	switch {
-	case (s.TokenProject == "" || s.TokenProject == project) && (s.Project == "" || s.Project == project):
+	case s.isIn(project):
 		return allJobs
 	case project == "" && isFunction && f.Task.IsBuiltin():
 		return ownJobs

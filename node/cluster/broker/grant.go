@@ -6,6 +6,8 @@ package broker
 // Grant has the rights of one connection. They last until it closes.
 type Grant struct {
 	User string
+	// Suffix follows the user in its subjects: see api.SubjectSuffix.
+	Suffix string
 	// Inbox is the prefix of the reply subjects that it may read.
 	Inbox string
 	// Only has the operations of a narrowed token. It is nil for other tokens.

@@ -125,7 +125,7 @@ func userPermissions(p string, rights Grant) *server.Permissions {
 
 // requestSubjects returns the subjects of the API on which a caller may publish.
 func requestSubjects(p string, rights Grant) (subjects []string) {
-	own := p + ".api." + rights.User + "."
+	own := p + ".api." + rights.User + rights.Suffix + "."
 	if rights.Only == nil {
 		return []string{own + ">"}
 	}

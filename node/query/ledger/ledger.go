@@ -29,6 +29,8 @@ type Ledger struct {
 	restored eventlog.Time
 	days     map[eventlog.Time]day // those that dayAt has read
 	manual   *manualSearch         // of the last call of Doubts
+
+	allowed func(target string) bool // nil for all: see LimitTo
 }
 
 // Open reads the past of a trigger, which may be deleted.
@@ -55,6 +57,24 @@ func Open(ctx context.Context, store *projection.Snapshot, id string, zones comm
 	return l, err
 }
 
+// LimitTo keeps the ledger from showing other schedules, and the changes of other functions and automations than the allowed
+// ones. It returns false if the schedule has ever had another one, also before a deletion, since the rows have its runs.
+func (l *Ledger) LimitTo(allowed func(target string) bool) bool {
+	l.allowed = allowed
+	for target := range l.past.targets {
+		if !allowed(target) {
+			return false
+		}
+	}
+	return true
+}
+
+// shows says whether the ledger may list the changes of a record.
+func (l *Ledger) shows(r *record) bool {
+	isTarget := r.entity == eventlog.EntityFunction || r.entity == eventlog.EntityAutomation
+	return l.allowed == nil || !isTarget || l.allowed(r.id)
+}
+
 // unknown returns the part of a period that retention has pruned, or nil.
 func (l *Ledger) unknown(p api.LedgerPeriod) *api.LedgerPeriod {
 	if !l.begins.MayHavePruned(l.current, p.From) {
@@ -65,6 +85,10 @@ func (l *Ledger) unknown(p api.LedgerPeriod) *api.LedgerPeriod {
 
 // namesakes lists the schedules that had the same name when they were deleted, since a time.
 func (l *Ledger) namesakes(since eventlog.Time) (ids []string) {
+	if l.allowed != nil {
+		return nil
+	}
+
 	for id, deletion := range l.store.DeletedTriggers() {
 		if id == l.id || deletion.Name != l.past.name {
 			continue

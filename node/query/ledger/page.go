@@ -164,7 +164,7 @@ func (l *Ledger) readChanges(ctx context.Context, at *cursor, limit int) (*list[
 	seen := 0
 
 	err := l.newReplay().run(ctx, func(s step) {
-		if changes.full || !s.isChangeIn(at.Period) {
+		if changes.full || !s.isChangeIn(at.Period) || !l.shows(s.of) {
 			return
 		}
 

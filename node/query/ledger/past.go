@@ -56,8 +56,9 @@ type past struct {
 	pauses    map[uint64]*pause // by commit
 	backfills []backfill        // the oldest first
 	rewinds   []rewind
-	retimed   bool          // the phases do not all name the same times
-	lead      eventlog.Time // how far the rows of a phase may lie beyond its end
+	targets   map[string]bool // the ids of all functions and automations that it has had
+	retimed   bool            // the phases do not all name the same times
+	lead      eventlog.Time   // how far the rows of a phase may lie beyond its end
 }
 
 func (p *past) zoneName() string { return cmp.Or(p.timeZone, "UTC") }
@@ -129,7 +130,7 @@ type pastBuilder struct {
 }
 
 func (l *Ledger) readPast(ctx context.Context) (*past, error) {
-	b := &pastBuilder{past: past{pauses: map[uint64]*pause{}}, replay: l.newReplay()}
+	b := &pastBuilder{past: past{pauses: map[uint64]*pause{}, targets: map[string]bool{}}, replay: l.newReplay()}
 	err := b.replay.run(ctx, b.add)
 
 	if l.current != nil && l.current.RescheduleAfter != 0 { // its event is yet to come
@@ -199,6 +200,8 @@ func (b *pastBuilder) beginPhase(after eventlog.Time) {
 		StartsAt:     field[eventlog.Time](trigger, "starts_at"),
 		EndsAt:       field[eventlog.Time](trigger, "ends_at"),
 	}
+
+	b.past.targets[field[eventlog.Ref](trigger, "function").ID+field[eventlog.Ref](trigger, "automation").ID] = true
 
 	calendar := b.usedCalendar()
 	timetable, err := command.NewTimetable(&spec, calendar, b.replay.ledger.zones)

@@ -25,9 +25,10 @@ func (g *Gate) GrantConnection(named, token string, end func()) (rights broker.G
 
 	rights = broker.Grant{
 		User:   c.User.ID,
+		Suffix: api.SubjectSuffix(token),
 		Inbox:  api.InboxPrefix(c.User.ID),
 		Only:   c.Token.Only,
-		Feed:   access.May(c.User, opensFeed) && access.CheckToken(c.Token, opensFeed) == nil,
+		Feed:   access.May(c.User, opensFeed) && access.CheckToken(c.Token, opensFeed) == nil && !c.Token.IsScoped(), // the feed has the work of all
 		Server: access.May(c.User, opensServer) && c.Token.Only == nil,
 	}
 	if c.Token.Only != nil {
@@ -36,7 +37,7 @@ func (g *Gate) GrantConnection(named, token string, end func()) (rights broker.G
 	if c.Token.Only != nil && access.CheckToken(c.Token, "item.upload") == nil { // its list need not name that
 		rights.Only = new(slices.Concat(*c.Token.Only, []string{"item.upload"}))
 	}
-	if c.Token.IsScoped() { // NATS does not tell the service which token has sent a request
+	if c.Token.IsScoped() && rights.Suffix == "" { // of 0.7.0; on the subjects of its user, the service would not know its scope
 		rights.Only = &[]string{}
 	}
 	return rights, g.watch(c, end, opensFeed, opensServer), nil

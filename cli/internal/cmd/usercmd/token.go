@@ -24,23 +24,33 @@ func createToken() cmdkit.Command {
 		expires   string
 		only      *[]string
 		functions *[]string
+		project   string
+		also      *[]string
 		dataDir   *string
 	}
+
+	parseOperations := nonEmptyList("--only is empty: name operations such as item.create, or leave it out for all rights of the user")
+	parseFunctions := nonEmptyList("--functions is empty: give names or patterns such as 'shop.*', or leave it out for all functions")
+	parseAlso := nonEmptyList("--also is empty: give 'trigger.*' or run.signal, or leave it out")
+
 	return cmdkit.Command{
 		Name: "create", Usage: "create a token, and print it once", Argument: "[USER]", Notes: forAnotherUser,
 		Example: "belfry user token create ann --name laptop --expires 90d\nbelfry user token create shop --only item.create,item.cancel\n" +
-			"belfry user token create shop --functions 'shop.*'\n" +
+			"belfry user token create shop --functions 'shop.*'\nbelfry user token create crm --project crm --also 'trigger.*,run.signal'\n" +
 			"belfry user token create admin --name backups --only cluster.backup\nbelfry user token create admin --data belfry-data",
 		Flags: bind.Flags{
 			bind.String(&opts.name, "name", "a `TEXT` that says what the token is for").Default("command line"),
 			bind.String(&opts.expires, "expires", "a `DURATION` such as 90d, or a time (default: never)"),
 			bind.Into(&opts.only, bind.StringsFlag("only", "narrow the token to a comma-separated `LIST` of operations (default: all that the role allows)"), parseOperations),
 			bind.Into(&opts.functions, bind.StringsFlag("functions",
-				"only enqueue, cancel and read the work of this comma-separated `LIST` of functions, over HTTP; a name may end in * (default: all)"), parseFunctions),
+				"only enqueue, cancel and read the work of this comma-separated `LIST` of functions; a name may end in * (default: all)"), parseFunctions),
+			bind.String(&opts.project, "project", "only enqueue, cancel and read the work of the project with this `NAME` (default: all)").NotEmpty(),
+			bind.Into(&opts.also, bind.StringsFlag("also",
+				"with --functions or --project, add this comma-separated `LIST` of operations: trigger.* for schedules, run.signal for signals"), parseAlso),
 			bind.LocalNode(&opts.dataDir),
 		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			in := api.TokenCreate{ID: s.Arg(), Name: opts.name, Expires: opts.expires, Only: opts.only, Functions: opts.functions}
+			in := api.TokenCreate{ID: s.Arg(), Name: opts.name, Expires: opts.expires, Only: opts.only, Functions: opts.functions, Project: opts.project, Also: opts.also}
 			raw, err := askForUser(ctx, s, opts.dataDir, "token_create", in)
 			if err != nil {
 				return err
@@ -48,6 +58,9 @@ func createToken() cmdkit.Command {
 
 			return cmdkit.PrintResponse(s, raw, func(made api.NewTokenInfo) error {
 				defer cmdkit.NoteWarnings(s, made.Note)
+				if s.Term.IsTerminal(s.Term.Out) && in.IsScoped() {
+					defer s.Term.Note("a NATS client sends to %s.ENTITY.VERB, with the inbox prefix %s", made.SubjectPrefix, made.InboxPrefix)
+				}
 				if s.Term.IsTerminal(s.Term.Out) {
 					defer s.Term.Note(`Belfry shows this token only once: "belfry login" saves it`)
 				}
@@ -57,32 +70,34 @@ func createToken() cmdkit.Command {
 	}
 }
 
-// parseOperations refuses an empty list, so that an unset variable does not give a token all rights.
-func parseOperations(v bind.Value) (*[]string, error) {
-	names := bind.Value{Text: strings.Join(v.Texts, ",")}.List()
-	if len(names) == 0 {
-		return nil, input.Usagef("--only is empty: name operations such as item.create, or leave it out for all rights of the user")
+// nonEmptyList refuses an empty list, so that an unset variable does not give a token all rights.
+func nonEmptyList(refusal string) func(bind.Value) (*[]string, error) {
+	return func(v bind.Value) (*[]string, error) {
+		names := bind.Value{Text: strings.Join(v.Texts, ",")}.List()
+		if len(names) == 0 {
+			return nil, input.Usagef("%s", refusal)
+		}
+		return &names, nil
 	}
-	return &names, nil
-}
-
-// parseFunctions refuses an empty list, as parseOperations does.
-func parseFunctions(v bind.Value) (*[]string, error) {
-	names := bind.Value{Text: strings.Join(v.Texts, ",")}.List()
-	if len(names) == 0 {
-		return nil, input.Usagef("--functions is empty: give names or patterns such as 'shop.*', or leave it out for all functions")
-	}
-	return &names, nil
 }
 
 func operationsOf(t api.TokenInfo) string {
 	if t.Only == nil {
 		return "all"
 	}
+
+	var scope []string
 	if t.Functions != nil {
-		return "for " + strings.Join(*t.Functions, ",") + ": " + strings.Join(*t.Only, ",")
+		scope = append(scope, strings.Join(*t.Functions, ","))
 	}
-	return strings.Join(*t.Only, ",")
+	if t.Project != "" {
+		scope = append(scope, "the project "+t.Project)
+	}
+
+	if scope == nil {
+		return strings.Join(*t.Only, ",")
+	}
+	return "for " + strings.Join(scope, " in ") + ": " + strings.Join(*t.Only, ",")
 }
 
 func listTokens() cmdkit.Command {

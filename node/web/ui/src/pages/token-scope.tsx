@@ -1,12 +1,17 @@
-// The fields that narrow a new token to some operations or functions.
+// The fields that narrow a new token to some operations, functions or a project.
 import { useState } from "preact/hooks"
 import type { ApiError } from "../api"
 import { Options } from "../fields"
 import { Field, type Fields, InputField } from "../parts"
+import type { TokenInfo } from "../records"
 import { may } from "../session"
 
 const custom = "custom"
 const byFunction = "functions"
+const byProject = "project"
+
+/** What a scoped token gets only on request, by its value in also. */
+const extras = { "trigger.*": "Also manage their schedules", "run.signal": "Also send signals to their runs, which can approve them" }
 
 /** The usual jobs of programs, by their operations. */
 const jobs = {
@@ -19,10 +24,20 @@ const jobs = {
 const split = (list: string) => list.split(/[\s,]+/).filter(Boolean)
 
 /** The limits of the token; none for all that the role allows. */
-export function readScope({ scope, only = "", functions = "" }: Fields): { only?: string[]; functions?: string[] } {
+export function readScope(fields: Fields): { only?: string[]; functions?: string[]; project?: string; also?: string[] } {
+  const { scope, only = "", functions = "", project = "" } = fields
+  const added = Object.keys(extras).filter(name => fields[name])
+  const also = added.length ? added : undefined
+
   if (!scope) return {}
-  if (scope === byFunction) return { functions: functions.split(",").map(name => name.trim()).filter(Boolean) } // a name may have spaces
+  if (scope === byFunction) return { functions: functions.split(",").map(name => name.trim()).filter(Boolean), also } // a name may have spaces
+  if (scope === byProject) return { project: project.trim(), also }
   return { only: split(scope === custom ? only : scope) }
+}
+
+/** Such as "the functions shop.* in the project shop"; "" for a token without a scope. */
+export function scopeInWords({ functions, project }: Pick<TokenInfo, "functions" | "project">): string {
+  return [functions && `the functions ${functions.join(", ")}`, project && `the project ${project}`].filter(Boolean).join(" in ")
 }
 
 export function ScopeFields({ error }: { error?: ApiError }) {
@@ -30,7 +45,10 @@ export function ScopeFields({ error }: { error?: ApiError }) {
   const offered = Object.entries(jobs).filter(([list]) => split(list).every(verb => may(verb)))
   const options = {
     "": "do all that the role allows",
-    ...(may("item.create") && { [byFunction]: "only enqueue, cancel and read the work of some functions" }),
+    ...(may("item.create") && {
+      [byFunction]: "only enqueue, cancel and read the work of some functions",
+      [byProject]: "only enqueue, cancel and read the work of a project",
+    }),
     ...Object.fromEntries(offered),
     [custom]: "only call the operations that I list",
   }
@@ -40,7 +58,10 @@ export function ScopeFields({ error }: { error?: ApiError }) {
     <Field label="It may" name="scope" error={error} hint={hint}>
       <select name="scope" onInput={event => setScope(event.currentTarget.value)}><Options of={options} chosen={scope} /></select>
     </Field>
-    {scope === byFunction && <InputField label="Functions" name="functions" error={error} hint="Such as shop.*, mail.send. The token works only over HTTP." required autocomplete="off" />}
+    {scope === byFunction && <InputField label="Functions" name="functions" error={error} hint="Such as shop.*, mail.send" required autocomplete="off" />}
+    {scope === byProject && <InputField label="Project" name="project" error={error} hint="Its name in belfry.toml" required autocomplete="off" />}
+    {(scope === byFunction || scope === byProject) && Object.entries(extras).map(([name, label]) =>
+      <label key={name}><input type="checkbox" name={name} /> {label}</label>)}
     {scope === custom && <InputField label="Operations" name="only" error={error} hint="Such as item.create, item.get" required autocomplete="off" />}
   </>
 }

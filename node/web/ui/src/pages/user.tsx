@@ -12,7 +12,7 @@ import { logOut } from "./login"
 import { NoAccess } from "./no-access"
 import { RoleField, setRole } from "./role"
 import { showLink, showSecret } from "./secret"
-import { readScope, ScopeFields } from "./token-scope"
+import { readScope, ScopeFields, scopeInWords } from "./token-scope"
 import { DeleteUser } from "./user-delete"
 import { OpenNote, useRoles } from "./users"
 
@@ -43,7 +43,7 @@ export function UserPage({ id }: { id: string }) {
           <thead><tr><th>Kind</th><th>Name</th><th>Created</th><th>Expires</th><th><span class="unseen">Delete</span></th></tr></thead>
           <tbody>{tokens.map(token => <tr key={token.id}>
             <td>{token.kind}</td>
-            <td title={token.name}>{nameOf(token)}{token.only && <div><small>{token.functions && `for ${token.functions.join(", ")}: `}only {token.only.join(", ")}</small></div>}</td>
+            <td title={token.name}>{nameOf(token)}{token.only && <div><small>{scopeInWords(token) && `for ${scopeInWords(token)}: `}only {token.only.join(", ")}</small></div>}</td>
             <td data-label="made"><When at={token.created_date} away={false} seconds={false} /> <small>by {token.created_by}</small></td>
             <td data-label="ends">{token.expires ? <When at={token.expires} seconds={false} /> : "never"}</td>
             <td class="num"><Action danger label={`Delete the ${titleOf(token)}`} act={() => askDelete(id, token)}>Delete…</Action></td>
@@ -79,9 +79,12 @@ const lifetimes = { "": "never", "30d": "in 30 days", "90d": "in 90 days", "365d
 function askToken(id: string): void {
   const create = async (fields: Fields) => {
     const { name, expires } = fields
-    const { token, only, functions, note } = await ask<NewTokenInfo>("user.token_create", { id, name, ...readScope(fields), ...(expires && { expires }) })
+    const made = await ask<NewTokenInfo>("user.token_create", { id, name, ...readScope(fields), ...(expires && { expires }) })
+    const { token, only, note } = made
+    const scope = scopeInWords(made)
     showSecret(`The new token of ${id}`, token, only
-      ? <>It may call only {only.join(", ")}{functions && `, for the functions ${functions.join(", ")}`}. {note && <b class="bad">{note}.</b>}</>
+      ? <>It may call only {only.join(", ")}{scope && `, for ${scope}`}. {note && <b class="bad">{note}. </b>}
+        Over NATS, it has the subject prefix <code>{made.subject_prefix}</code> and the inbox prefix <code>{made.inbox_prefix}</code>.</>
       : <>Keep it in a password manager, as the password for the name <b>{id}</b>.</>)
   }
   askFirst({
