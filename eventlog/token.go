@@ -64,7 +64,7 @@ type TokenNarrowed struct {
 type TokenScoped struct {
 	Token    string   `json:"token"`             // its id
 	Patterns []string `json:"patterns,omitzero"` // names of functions, or patterns such as shop.*
-	Project  string   `json:"project,omitzero"`
+	Project  string   `json:"project,omitzero"`  // the project to whose work the token is limited
 	// Also repeats the operations of the token that are not about items and runs alone, such as trigger.list.
 	Also []string `json:"also,omitzero"`
 }

@@ -967,6 +967,9 @@ export interface NewTokenInfo {
   expires?: string
   only?: string[]
   functions?: string[]
+  project?: string
+  subject_prefix?: string
+  inbox_prefix?: string
   note?: string
 }
 
@@ -1725,6 +1728,7 @@ export interface TokenInfo {
   expires?: string
   only?: string[]
   functions?: string[]
+  project?: string
 }
 
 export interface Tokenless {
@@ -1884,6 +1888,7 @@ export interface UserToken {
   expires?: string
   only?: string[]
   functions?: string[]
+  project?: string
 }
 
 export interface UserWork {

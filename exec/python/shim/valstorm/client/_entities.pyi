@@ -2118,6 +2118,8 @@ class UserOperations:
         expires: _String | None = ...,
         only: Sequence[_String] = ...,
         functions: Sequence[_String] = ...,
+        project: _String | None = ...,
+        also: Sequence[_String] | None = ...,
         request_id: str | None = ...,
     ) -> NewTokenInfo:
         """Creates a token; only this response shows it.
@@ -2127,7 +2129,9 @@ class UserOperations:
             name: a label that tells the tokens of a user apart
             expires: a duration such as 90d, or a time. Defaults to never
             only: narrows the token to these operations, such as item.create. Defaults to all that the user's role allows
-            functions: limits the token to the items and runs of these functions. Each is a name, or a pattern such as shop.*. Such a token works only over HTTP. Defaults to all functions
+            functions: limits the token to the items and runs of these functions. Each is a name, or a pattern such as shop.*. Defaults to all functions
+            project: limits the token to the items and runs of this project. Together with functions, both limits apply
+            also: adds operations to a token with functions or a project: run.signal, those of schedules, or all of them as trigger.*
         """
     def token_list(
         self, id: _String | None = ..., *,
@@ -5667,6 +5671,8 @@ class AsyncUserOperations:
         expires: _String | None = ...,
         only: Sequence[_String] = ...,
         functions: Sequence[_String] = ...,
+        project: _String | None = ...,
+        also: Sequence[_String] | None = ...,
         request_id: str | None = ...,
     ) -> NewTokenInfo:
         """Creates a token; only this response shows it.
@@ -5676,7 +5682,9 @@ class AsyncUserOperations:
             name: a label that tells the tokens of a user apart
             expires: a duration such as 90d, or a time. Defaults to never
             only: narrows the token to these operations, such as item.create. Defaults to all that the user's role allows
-            functions: limits the token to the items and runs of these functions. Each is a name, or a pattern such as shop.*. Such a token works only over HTTP. Defaults to all functions
+            functions: limits the token to the items and runs of these functions. Each is a name, or a pattern such as shop.*. Defaults to all functions
+            project: limits the token to the items and runs of this project. Together with functions, both limits apply
+            also: adds operations to a token with functions or a project: run.signal, those of schedules, or all of them as trigger.*
         """
     async def token_list(
         self, id: _String | None = ..., *,

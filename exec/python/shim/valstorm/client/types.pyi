@@ -2208,8 +2208,14 @@ class NewTokenInfo(TypedDict):
     """the operations of a narrowed token"""
     functions: NotRequired[list[str]]
     """the functions to whose work the token is limited"""
+    project: NotRequired[str]
+    """the project to whose work the token is limited"""
+    subject_prefix: NotRequired[str]
+    """begins the NATS subjects of its requests, which continue with a dot and the operation"""
+    inbox_prefix: NotRequired[str]
+    """the inbox prefix that its NATS client must use"""
     note: NotRequired[str]
-    """warns of operations in `only` that the user's role does not allow"""
+    """warns of operations that the token cannot call, such as those that the user's role does not allow"""
 
 class NextCut(TypedDict):
     """NextCut is what retention prunes next."""
@@ -3667,6 +3673,8 @@ class TokenInfo(TypedDict):
     """the operations of a narrowed token"""
     functions: NotRequired[list[str]]
     """the functions to whose work the token is limited"""
+    project: NotRequired[str]
+    """the project to whose work the token is limited"""
 
 class Tokenless(TypedDict):
     """Tokenless is a client that has connected to a node without a token."""
@@ -4031,6 +4039,8 @@ class UserToken(TypedDict):
     """the operations of a narrowed token"""
     functions: NotRequired[list[str]]
     """the functions to whose work the token is limited"""
+    project: NotRequired[str]
+    """the project to whose work the token is limited"""
 
 class UserWork(TypedDict):
     """UserWork is what depends on a user. Each list has at most 200 entries."""
