@@ -76,8 +76,8 @@ func TestAScopedTokenWorksOverNATSAndStaysInItsScope(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
 	d := startClosed(t, "--no-exec")
-	d.do("function.create", `{"name":"pay","code":"pass"}`)
-	d.do("function.create", `{"name":"shop.mail","code":"pass"}`)
+	d.do("function.create", `{"name":"pay","task":{"name":"pay"}}`)
+	d.do("function.create", `{"name":"shop.mail","task":{"name":"shop.mail"}}`)
 	other := d.do("item.create", `{"name":"n","function":"pay","after":"1h","key":"k"}`)["id"]
 	full := d.do("user.token_create", `{}`)
 	second := d.do("user.token_create", `{"functions":["pay"]}`)
