@@ -60,7 +60,7 @@ var operations = []Operation{
 		"Returns the parameters of code, without running or storing it.").
 		optional("code"),
 	row[TemplatesInput, FunctionTemplates]("function.templates", editor, read,
-		"Returns the templates of functions that send notifications."),
+		"Returns the templates of functions, which send notifications or run jobs in other services."),
 	row[LockInput, Locked]("function.lock", editor, read|TraitRunsCode,
 		"Resolves the dependencies of code, and returns the lock without storing it.").
 		optional("code"),

@@ -22,7 +22,7 @@ func (c *Client) FunctionVersions(ctx context.Context, idOrName string) (api.Fun
 	return all, nil
 }
 
-// FunctionTemplates returns the ready functions, which send messages to people.
+// FunctionTemplates returns the templates of functions, which send notifications or run jobs in other services.
 func (c *Client) FunctionTemplates(ctx context.Context) (api.FunctionTemplates, error) {
 	return call[api.FunctionTemplates](ctx, c, "function", "templates", struct{}{})
 }

@@ -23,7 +23,13 @@ const (
 // memoryOf returns a field of the status of a process, in MiB.
 func memoryOf(b *testing.B, p *cluster.Process, field string) float64 {
 	b.Helper()
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.Pid()))
+	return memoryIn(b, strconv.Itoa(p.Pid()), "status", field)
+}
+
+// memoryIn returns a field of a file in /proc/PID, in MiB.
+func memoryIn(b *testing.B, pid, file, field string) float64 {
+	b.Helper()
+	status, err := os.ReadFile("/proc/" + pid + "/" + file)
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -1,6 +1,7 @@
 package page_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -43,4 +44,23 @@ func TestRenewAnOldTemplateAndAlertOnAnyFailure(t *testing.T) {
 	u.sees("It would run slack")
 	u.click("Create")
 	u.sees("When any schedule, item or direct run fails and event.name != 'test', run slack, at most once an hour.")
+}
+
+func TestTheSecretsOfAServiceFollowTheNameOfItsFunction(t *testing.T) {
+	p, c := startNode(t)
+	u := visit(t, p, "/functions")
+	u.click("New function")
+	u.click("HTTP service")
+	u.fill("Name", "send invoice")
+	u.sees("It reads SEND_INVOICE_URL, SEND_INVOICE_SECRET from the secrets")
+	u.screenshots("service")
+	u.click("Create")
+	u.hears("send invoice is saved")
+	u.find("control", "Set SEND_INVOICE_URL")
+	u.screenshots("service-saved")
+
+	f := must(c.Functions().Get(patient(t), "send invoice"))(t)
+	if !strings.Contains(f.Code, `URL = "SEND_INVOICE_URL"`) || f.RunsPerWorker != 500 || f.Isolation != "shared" {
+		t.Errorf("the function is %+v", f.FunctionSpec)
+	}
 }

@@ -19,6 +19,7 @@ import (
 type ready struct {
 	api.FunctionTemplate
 	runtime *python.Runtime
+	version int // from 0. Workers keep the code of a version.
 }
 
 // install returns a ready function that gets all these variables.
@@ -29,14 +30,19 @@ func install(t *testing.T, name string, cfg python.Config) ready {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = runtime.Close() })
-	all := template.All()
-	f := ready{all[slices.IndexFunc(all, func(f api.FunctionTemplate) bool { return f.Name == name })], runtime}
+	f := ready{FunctionTemplate: named(name, "invoice"), runtime: runtime}
 	for variable := range cfg.Env {
 		if !slices.Contains(f.Env, variable) {
 			f.Env = append(f.Env, variable)
 		}
 	}
 	return f
+}
+
+// named returns a template as it is for a function.
+func named(name, function string) api.FunctionTemplate {
+	all := template.All(function)
+	return all[slices.IndexFunc(all, func(f api.FunctionTemplate) bool { return f.Name == name })]
 }
 
 // withShort sets a timeout of the code to a fraction of a second. The case must not depend on a response within that time.
@@ -70,10 +76,11 @@ func (f ready) run(t *testing.T, data string) (end string, report rehearsal.Repo
 func (f ready) attemptOf(t *testing.T, own wire.RunSpec) (outcome wire.Outcome, output string) {
 	t.Helper()
 	spec := &wire.RunSpec{
-		Run: "run_1", Attempt: max(own.Attempt, 1), MaxAttempts: *f.Retry.MaxAttempts, Function: "fun_1", FunctionName: f.Name, Version: 1, Code: f.Code, Env: f.Env,
+		Run: "run_1", Attempt: max(own.Attempt, 1), MaxAttempts: *f.Retry.MaxAttempts, Function: "fun_1", FunctionName: f.Name, Version: f.version + 1, Code: f.Code, Env: f.Env,
 		User: []byte(`{"id":"ada"}`), UserID: "ada", TimeoutMS: wait.Timeout.Milliseconds(), MemoryLimit: 512 << 20,
 		Data: own.Data, DataFrom: own.DataFrom, Rule: own.Rule, AfterMS: own.AfterMS, Count: own.Count, Origins: own.Origins, OriginsLeftOut: own.OriginsLeftOut,
 		Failure: own.Failure, EventTitle: own.EventTitle, Key: own.Key, Link: own.Link,
+		WorkID: own.WorkID, Trace: own.Trace, RunsPerWorker: f.RunsPerWorker, Shared: f.Isolation == "shared",
 	}
 
 	var mu sync.Mutex

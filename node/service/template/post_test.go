@@ -1,14 +1,12 @@
 package template_test
 
 import (
-	"encoding/pem"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -103,16 +101,11 @@ func serveProxy(t *testing.T, server string, tunnels *atomic.Int64) (url string)
 func TestAProxyAndAFirewall(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
-	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server, authority := serveTLS(t, func(w http.ResponseWriter, r *http.Request) {
 		if r.UserAgent() != "Belfry" || r.URL.String() != "/hook?token=1" {
 			w.WriteHeader(http.StatusForbidden)
 		}
-	}))
-	t.Cleanup(server.Close)
-	authority := filepath.Join(t.TempDir(), "ca.pem")
-	if err := os.WriteFile(authority, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	})
 	var tunnels atomic.Int64
 	proxy := serveProxy(t, server.Listener.Addr().String(), &tunnels)
 	for name, variable := range posters() {

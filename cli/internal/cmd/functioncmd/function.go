@@ -31,7 +31,7 @@ func Command(rehearse cmdkit.Command) cmdkit.Command {
 
 	create := n.Create(opts.applyTemplate)
 	create.Flags = append(create.Flags,
-		bind.String(&opts.template, "template", "start from the template `NAME`: slack, teams, pagerduty, email, email-to or webhook. Other flags replace its fields"))
+		bind.String(&opts.template, "template", "start from the template `NAME`: slack, teams, pagerduty, email, email-to, webhook, http or nats. Other flags replace its fields"))
 
 	return n.Group(create,
 		functionVersions(n.Argument, n.Example("versions")),
@@ -68,6 +68,8 @@ type formOptions struct {
 	form     *crud.Form
 	file     string
 	template string
+
+	serviceSecrets []string // those of a template that runs jobs in another service; else nil
 }
 
 func bindForm(form *crud.Form) *formOptions {

@@ -49,7 +49,7 @@ func (o *runOptions) sendTest(ctx context.Context, s *cmdkit.Session) error {
 		return input.Usagef("--test and --data are both given: keep one")
 	}
 
-	template, err := templateNamed(ctx, s.Conn, "")
+	template, err := templateNamed(ctx, s.Conn, "", api.TemplatesInput{})
 	if err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/kit/input"
 	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/client"
 )
 
 // functionTemplates is the command that shows the ready functions.
@@ -20,14 +21,14 @@ func functionTemplates(example string) cmdkit.Command {
 		{Head: "DESCRIPTION", Cell: func(t api.FunctionTemplate) string { return t.Description }},
 	}
 	return cmdkit.Command{
-		Name: "templates", Usage: "list the notification templates, or print the code of one", Argument: "[NAME]", Example: example,
+		Name: "templates", Usage: "list the templates of functions, or print the code of one", Argument: "[NAME]", Example: example,
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			if s.Arg() == "" {
 				return cmdkit.AskAndPrint(ctx, s, "function", "templates", api.TemplatesInput{}, func(all api.FunctionTemplates) error {
 					return s.Term.Print(render.Table(columns, all.Templates, true))
 				})
 			}
-			t, err := templateNamed(ctx, s.Conn, s.Arg())
+			t, err := templateNamed(ctx, s.Conn, s.Arg(), api.TemplatesInput{})
 			switch {
 			case err != nil:
 				return err
@@ -40,12 +41,8 @@ func functionTemplates(example string) cmdkit.Command {
 }
 
 // templateNamed asks Belfry for a ready function. With "" it returns the first one.
-func templateNamed(ctx context.Context, conn *connection.Connection, name string) (t api.FunctionTemplate, err error) {
-	c, err := conn.Client(ctx)
-	if err != nil {
-		return t, err
-	}
-	all, err := c.FunctionTemplates(ctx)
+func templateNamed(ctx context.Context, conn *connection.Connection, name string, in api.TemplatesInput) (t api.FunctionTemplate, err error) {
+	all, err := client.Call[api.FunctionTemplates](ctx, conn, "function.templates", in)
 	if err != nil {
 		return t, err
 	}
@@ -71,12 +68,26 @@ func (o *formOptions) applyTemplate(ctx context.Context, s *cmdkit.Session) erro
 		return nil
 	}
 
-	t, err := templateNamed(ctx, s.Conn, o.template)
+	t, err := templateNamed(ctx, s.Conn, o.template, api.TemplatesInput{})
 	if err != nil {
 		return err
 	}
 
+	isService := t.Test == nil
+	if name, isNamed := o.form.Fields["name"].(string); isNamed && isService {
+		// Only this request has the name, which the last release would refuse for its own templates.
+		t, err = templateNamed(ctx, s.Conn, o.template, api.TemplatesInput{Function: name})
+		if err != nil {
+			return err
+		}
+	}
+
 	fields := map[string]any{"name": t.Name, "description": t.Description, "code": t.Code, "env": t.Env, "retry": t.Retry}
+	if isService {
+		o.serviceSecrets = t.Env
+		fields["runs_per_worker"] = t.RunsPerWorker
+		fields["isolation"] = t.Isolation
+	}
 	maps.Copy(fields, o.form.Fields)
 	o.form.Fields = fields
 	return nil
@@ -84,9 +95,10 @@ func (o *formOptions) applyTemplate(ctx context.Context, s *cmdkit.Session) erro
 
 // noteTemplate says what a function from a template needs next.
 func (o *formOptions) noteTemplate(s *cmdkit.Session, f api.Function) {
-	if o.template == "" {
-		return
+	switch {
+	case o.serviceSecrets != nil:
+		s.Term.Note("the function reads the secrets %s: see belfry docs other-languages.md", strings.Join(o.serviceSecrets, " and "))
+	case o.template != "":
+		s.Term.Note("send a test notification with: belfry function run %q --test", f.Name)
 	}
-
-	s.Term.Note("send a test notification with: belfry function run %q --test", f.Name)
 }

@@ -23,6 +23,7 @@ export type ManualPage =
   | "maintenance"
   | "missed-runs#backfill-a-past-period"
   | "notifications"
+  | "other-languages"
   | "rate-limits"
   | "rate-limits#pause-a-limit"
   | "retries"

@@ -440,7 +440,9 @@ export interface FunctionTemplate {
   code: string
   env: string[]
   retry: RetryInput
-  test: unknown
+  test?: unknown
+  runs_per_worker?: number
+  isolation?: string
 }
 
 export interface FunctionVersion {

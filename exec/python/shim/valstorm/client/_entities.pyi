@@ -312,12 +312,14 @@ class FunctionOperations:
         """
     def templates(
         self, *,
+        function: _String | None = ...,
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> FunctionTemplates:
-        """Returns the templates of functions that send notifications.
+        """Returns the templates of functions, which send notifications or run jobs in other services.
 
         Args:
+            function: the name that the new function will have. The secrets of the templates http and nats are named after it
             strong: makes the read linearizable, even during a network partition
         """
     def lock(
@@ -3865,12 +3867,14 @@ class AsyncFunctionOperations:
         """
     async def templates(
         self, *,
+        function: _String | None = ...,
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> FunctionTemplates:
-        """Returns the templates of functions that send notifications.
+        """Returns the templates of functions, which send notifications or run jobs in other services.
 
         Args:
+            function: the name that the new function will have. The secrets of the templates http and nats are named after it
             strong: makes the read linearizable, even during a network partition
         """
     async def lock(

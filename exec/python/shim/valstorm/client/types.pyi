@@ -1061,7 +1061,7 @@ class FunctionPaused(TypedDict):
     """why it was paused"""
 
 class FunctionTemplate(TypedDict):
-    """FunctionTemplate is the template of a function that sends notifications. All its fields except `test` are those of function.create."""
+    """FunctionTemplate is the template of a function that sends notifications, or runs jobs in another service. All its fields except `test` are those of function.create."""
     name: str
     """the name of the template"""
     description: str
@@ -1072,8 +1072,12 @@ class FunctionTemplate(TypedDict):
     """the variables that the code gets: NAME, NAME? if it is optional, or PREFIX*"""
     retry: RetryInput
     """how it retries failed attempts"""
-    test: dict[str, Any]
-    """the data of a run that sends a test notification"""
+    test: NotRequired[dict[str, Any]]
+    """the data of a run that sends a test notification; absent for a service"""
+    runs_per_worker: NotRequired[int]
+    """how many runs share a worker; absent for one run at a time"""
+    isolation: NotRequired[str]
+    """which runs may share a worker; absent for the default"""
 
 class FunctionTemplates(TypedDict):
     """FunctionTemplates is the response of function.templates."""

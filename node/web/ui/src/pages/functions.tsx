@@ -9,7 +9,7 @@ import { Action, askFirst, ErrorNote, Field, say, useHeading, withLabels } from 
 import { goBack, place, replace } from "../route"
 import { keepNote } from "./code-note"
 import { FunctionList } from "./function-list"
-import { Needs, settingsOf, type Template, titleOf, useTemplates } from "./templates"
+import { isService, namedFor, Needs, settingsOf, type Template, titleOf, useTemplates } from "./templates"
 import { firstTest } from "./test-run"
 
 const TryNew = onDemand(async () => (await import("./try")).TryNew)
@@ -43,9 +43,18 @@ function NewFunction() {
     if (code === (template?.code ?? example)) act()
     else askFirst({ manual: "functions", title: "Replace your code?", says: "What you have typed here is not saved.", yes: "Replace it", no: "Keep it", act })
   }
+  // A service's secrets follow the function's name, until the user edits the code that reads them.
+  const following = template && isService(template) && code === template.code ? template : undefined
+  useEffect(() => {
+    if (!following) return
+    let isCurrent = true
+    namedFor(following, name).then(named => { if (isCurrent && named.code !== code) keep({ name, code: named.code, template: named }) }, () => {}) // create asks again
+    return () => { isCurrent = false }
+  }, [name, code])
   const create = async (starts = false) => {
     try {
-      const made = await ask<Func>("function.create", { name, code, ...(template && settingsOf(template)) })
+      const named = following && await namedFor(following, name)
+      const made = await ask<Func>("function.create", { name, code: named?.code ?? code, ...(template && settingsOf(named ?? template)) })
       keep(undefined)
       keepNote(made)
       firstTest.asked = { id: made.id, data, starts }
@@ -58,7 +67,7 @@ function NewFunction() {
   return <>
     <div class="head">
       <h1>New function</h1><span class="grow" />
-      <Help page="functions" />
+      <Help page={template && isService(template) ? "other-languages" : "functions"} />
       {kept && <Action act={() => keep(undefined)}>Start over</Action>}
       <Action act={() => goBack("/functions")}>Cancel</Action>
       <Action main shortcut="Ctrl s" act={() => create()}>Create <kbd>Ctrl S</kbd></Action>
@@ -72,7 +81,7 @@ function NewFunction() {
         <input ref={field} name="name" autofocus autocomplete="off" value={name} onInput={event => { keep({ name: event.currentTarget.value, code, template }); setError(undefined) }} />
       </Field>
     </form>
-    {template && <p>{template.description}. <Needs template={template} /> Create it, and you can send a test.</p>}
+    {template && <p>{template.description}. <Needs template={template} /> {isService(template) ? "Their names follow the function’s name." : "Create it, and you can send a test."}</p>}
     {error?.field !== "name" && <ErrorNote error={error} />}
     <div class={template ? "" : "two wide first"}>
       <div>

@@ -13,7 +13,7 @@ import { subjectsIn } from "../subjects"
 import { fieldsOfRule, happeningIn, needsAgain, readRule, signalsIn } from "./rule-fields"
 import { TryRule } from "./rule-try"
 import { agains } from "./rule-words"
-import { askCopy, sendsAlerts, SendTest, type Template, titleOf, useTemplates } from "./templates"
+import { askCopy, isService, sendsAlerts, SendTest, type Template, titleOf, useTemplates } from "./templates"
 
 /** Forms that are filled in, by the word in their address. A rule with at_most_every needs no key: it uses its own id. */
 export const starters: Record<string, { title: string; fields: Fields }> = {
@@ -153,7 +153,7 @@ function RunField({ rule, functions, templates, chosen, choose, error }: RunFiel
     </Field>
     <div class="field buttons">
       <small>Or a new function:</small>
-      {templates.map(template => <button key={template.name} type="button" onClick={() => askCopy(template, f => { setMade(f); choose(f.id) })}>{titleOf(template)}…</button>)}
+      {templates.filter(template => !isService(template)).map(template => <button key={template.name} type="button" onClick={() => askCopy(template, f => { setMade(f); choose(f.id) })}>{titleOf(template)}…</button>)}
       <a class="text" href="/functions?new=1">Write one</a>
     </div>
   </>

@@ -1,4 +1,4 @@
-// Ready functions that tell people something, such as by Slack or e-mail.
+// Templates of functions, which send notifications or run jobs in other services.
 import { useState } from "preact/hooks"
 import { afterStoring, ask, type Func, type Run } from "../api"
 import { useAnswer } from "../live"
@@ -13,16 +13,27 @@ export type { Template }
 
 export const useTemplates = () => useAnswer<{ templates: Template[] }>("function.templates", {}).value?.templates ?? []
 
-export const titleOf = ({ name }: Template) => ({ slack: "Slack", email: "E-mail", "email-to": "E-mail to a customer", webhook: "Webhook", teams: "Teams", pagerduty: "PagerDuty" })[name] ?? name
+/** Whether a template runs jobs in another service. Its secrets are named after its function. */
+export const isService = (template: Template) => !template.test
 
-/** The template that a function was made from. Its variables tell, as people change the name and the code. */
-export const templateOf = (f: Func, templates: Template[]) => templates.find(template => template.env.every(name => f.env.includes(name)))
+/** A service's template as it is for a function with this name. */
+export async function namedFor(template: Template, name: string): Promise<Template> {
+  const { templates } = await ask<{ templates: Template[] }>("function.templates", { function: name })
+  return templates.find(one => one.name === template.name) ?? template
+}
+
+export const titleOf = ({ name }: Template) => ({ slack: "Slack", email: "E-mail", "email-to": "E-mail to a customer", webhook: "Webhook", teams: "Teams", pagerduty: "PagerDuty", http: "HTTP service", nats: "NATS service" })[name] ?? name
+
+/** The notification template that a function was made from. Its variables tell, as people change the name and the code. */
+export const templateOf = (f: Func, templates: Template[]) => templates.find(template => !isService(template) && readsSecretsOf(f, template))
+
+const readsSecretsOf = (f: Func, template: Template) => template.env.every(name => f.env.includes(name))
 
 /** Whether a function is a ready one that can tell of any event. email-to cannot: it needs an address in its data. */
 export const sendsAlerts = (f: Func, templates: Template[]) => (templateOf(f, templates)?.name ?? "email-to") !== "email-to"
 
 /** What a function takes from its template, besides a name and the code. */
-export const settingsOf = ({ description, env, retry }: Template) => ({ description, env, retry })
+export const settingsOf = ({ description, env, retry, runs_per_worker, isolation }: Template) => ({ description, env, retry, runs_per_worker, isolation })
 
 /** Which secrets a template needs. */
 export function Needs({ template }: { template: Template }) {
@@ -80,8 +91,10 @@ export function askCopy(template: Template, made: (f: Func) => void): void {
 
 /** Offers the template's code for a copy that differs from it, since an upgrade changes no function. */
 export function LoadTemplate({ f, templates, load }: { f: Func; templates: Template[]; load: (code: string) => void }) {
-  const template = templateOf(f, templates)
-  const isCopy = f.code.includes("belfry_test") // other code may read the same secrets
+  const service = templates.find(one => isService(one) && f.code.startsWith(one.code.split("\n", 1)[0]!)) // by its docstring
+  const named = useAnswer<{ templates: Template[] }>("function.templates", service && { function: f.name }).value?.templates
+  const template = service ? named?.find(one => one.name === service.name && readsSecretsOf(f, one)) : templateOf(f, templates)
+  const isCopy = service || f.code.includes("belfry_test") // other code may read the same secrets
   if (!template || !isCopy || template.code === f.code) return null
 
   return <p class="buttons">
