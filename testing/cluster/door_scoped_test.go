@@ -108,7 +108,7 @@ func TestAScopedTokenWorksOverNATSAndStaysInItsScope(t *testing.T) {
 	// 3. The node refuses a request for other work without a reply subject, and drops one with the inbox of another token.
 	refusals := d.refusals(api.Forbidden)
 	for _, reply := range []string{"", full["inbox_prefix"] + ".x", api.InboxPrefix(api.Admin) + ".x", api.LocalInboxPrefix + ".x"} {
-		if err := nc.PublishRequest(own+".item.cancel", reply, []byte(`{"key":"k"}`)); err != nil {
+		if err := nc.PublishMsg(&nats.Msg{Subject: own + ".item.cancel", Reply: reply, Data: []byte(`{"key":"k"}`)}); err != nil {
 			t.Fatal(err)
 		}
 	}
