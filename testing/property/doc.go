@@ -18,6 +18,8 @@
 // Both nodes cut, write and evict checkpoints at drawn moments. TestRandomEvents does the same with events in the place of
 // commands, so that each sequence has keys, rules, limits, steps and calls.
 //
+// The package also has the random tests of eventlog. Beside that package, they would make users of the Go client download rapid.
+//
 // control_test.go plants faults into Decide, Evolve and the store. The checks must find each.
 //
 // If a sequence fails, rapid reduces it to a short one and prints its -rapid.seed.

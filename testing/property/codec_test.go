@@ -1,4 +1,4 @@
-package eventlog_test
+package property
 
 import (
 	stdjson "encoding/json"
@@ -14,7 +14,7 @@ import (
 )
 
 func TestAnyCommitIsReadBack(t *testing.T) {
-	kinds := samples()
+	kinds := eventOfEachType(t)
 	rapid.Check(t, func(t *rapid.T) {
 		want := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) eventlog.Event {
 			return drawEvent(t, rapid.SampledFrom(kinds).Draw(t, "kind"))
@@ -42,6 +42,20 @@ func TestAnyCommitIsReadBack(t *testing.T) {
 			}
 		}
 	})
+}
+
+// eventOfEachType returns events whose data is empty.
+func eventOfEachType(t *testing.T) (events []eventlog.Event) {
+	for _, kind := range eventlog.Types() {
+		decoded, err := eventlog.Decode(fmt.Appendf(nil, `[{"type":%q,"data":{}}]`, kind))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		decoded[0].Entity = kind.Entity()
+		events = append(events, decoded...)
+	}
+	return events
 }
 
 // drawEvent draws an event with the same type as like.
