@@ -62,7 +62,7 @@ type Item struct {
 }
 
 // ItemInput creates or updates an item. RunDateTime is RFC 3339; without an
-// offset it is in TimeZone.
+// offset it is in TimeZone. A create needs only Function: the item then has that name, and is due now.
 type ItemInput struct {
 	ID          string  `json:"id,omitzero"`
 	IfRevision  *uint64 `json:"if_revision,omitzero"`
@@ -202,11 +202,11 @@ type UpdatedMany struct {
 
 func itemKind() Kind {
 	fields := []Field{
-		{Name: "name", Means: "a name of at most 200 characters; it need not be unique", Help: "its `NAME`"},
+		{Name: "name", Means: "a name of at most 200 characters; it need not be unique. In `item.create`, it defaults to the name of the function", Help: "its `NAME`"},
 		descriptionField(),
 		{Name: "note", Means: "names the required parameters that `data` is missing; only in the response to a change"},
 		{Name: "status", Means: "the state of the item. In an update, `Canceled` cancels it"},
-		{Name: "run_date_time", Means: "the due time; an item whose time has passed is due at once. Give this or `after`", Flag: "at", Help: "when to run: a `TIME` such as 2099-12-24T18:00:00Z, in UTC unless it has an offset"},
+		{Name: "run_date_time", Means: "the due time; an item whose time has passed is due at once. Give this or `after`. Without both, `item.create` makes the item due now", Flag: "at", Help: "when to run: a `TIME` such as 2099-12-24T18:00:00Z, in UTC unless it has an offset"},
 		{Name: "time_zone", Means: "the zone that its run sees as `run.time_zone`; absent for UTC. In a request, also the zone of a `run_date_time` without an offset"},
 	}
 	fields = append(fields, jobFields()...)
@@ -238,17 +238,18 @@ func itemKind() Kind {
 	return Kind{
 		Entity: eventlog.EntityItem, About: "scheduled items: one run of a function at one time",
 		Record: Item{}, Input: ItemInput{},
-		Create: `{"name":"x","run_date_time":"2099-01-01T00:00:00Z","function":"x"}`, CreateHelp: "schedule one run",
+		Create: `{"function":"x"}`, CreateHelp: "enqueue one run, now or for a later time",
 		Columns: []Column{
 			{"ID", []string{"id"}}, {"NAME", []string{"name"}}, {"STATUS", []string{"status"}}, {"DUE", []string{"run_date_time"}},
 			{"FUNCTION", []string{"function", "automation"}}, {"PRIORITY", []string{"priority"}}, {"FINISHED", []string{"finished_date"}}, {"ERROR", []string{"error"}},
 		},
 		Fields: append(fields, endFields()...),
 		Examples: []string{
+			"belfry item create --function hello",
 			`belfry item create --name greet --in 3d --function hello --data '{"to": "Ann"}'`,
 			"belfry item create --name greet --at 2099-12-24T18:00:00Z --function hello",
 			`belfry item create --name greet --at "2099-03-01 09:00" --time-zone Europe/Berlin --function hello`,
-			"belfry item create --name now --in 0s --function hello --wait --follow",
+			"belfry item create --function hello --wait --follow",
 			"belfry item create --name greet --key lead/42/greet --again replace --in 1d --function hello",
 			"belfry item get greet",
 			"belfry item get --key lead/42/greet",

@@ -40,7 +40,22 @@ func NewCreate(by By, entity eventlog.Entity, request jsontext.Value, id string)
 
 // NewCreateOf reads a request to create a record. It uses id if the request has none.
 func NewCreateOf(by By, entity eventlog.Entity, request Body, id string) (Create, error) {
-	c := Create{By: by, Entity: entity, ID: id, record: newDraft(entity)}
+	return Create{By: by, Entity: entity, ID: id, record: newDraft(entity)}.read(request)
+}
+
+// NewSingleItem is NewCreateOf for item.create. Without a name, the item gets that of its function. Without a time, it is due
+// now. Lists and files have no such defaults, since a forgotten column would start all their items at once.
+func NewSingleItem(by By, request Body, id string) (Create, error) {
+	item := &itemDraft{takesTargetsName: !request.Has("name")}
+	if !request.Has("run_date_time") && !request.Has("after") {
+		item.After = new(eventlog.Duration(0))
+	}
+	return Create{By: by, Entity: eventlog.EntityItem, ID: id, record: item}.read(request)
+}
+
+// read fills the command's record from a request, and checks it.
+func (c Create) read(request Body) (Create, error) {
+	by, entity := c.By, c.Entity
 	request = c.takeTrace(request)
 	request, err := by.Zones.applyZone(entity, request)
 	if err != nil {
@@ -77,11 +92,16 @@ func NewCreateOf(by By, entity eventlog.Entity, request Body, id string) (Create
 		f.setDefaults(request, false)
 	}
 	c.namesAgain = entity == eventlog.EntityRule && namesAgain(request)
+
+	badName := checkName(h.Name)
 	if i, ok := c.record.(*itemDraft); ok {
 		i.sender = senderOf(i.Data)
+		if i.takesTargetsName {
+			badName = nil
+		}
 	}
 	if entity != eventlog.EntityUser {
-		if err := cmp.Or(checkName(h.Name), checkGiven(c.record, request), checkDescription(request), checkApplied(entity, request)); err != nil {
+		if err := cmp.Or(badName, checkGiven(c.record, request), checkDescription(request), checkApplied(entity, request)); err != nil {
 			return c, err
 		}
 	}

@@ -24,7 +24,9 @@ type itemDraft struct {
 	After *eventlog.Duration `json:"after"`
 	Again eventlog.Again     `json:"again"`
 
-	sender *celerySender // only in a create
+	// Only a create has these.
+	sender           *celerySender
+	takesTargetsName bool
 }
 
 // askedAt returns the item as the same request would have made it at another time.
@@ -170,6 +172,9 @@ func (i *itemDraft) resolve(who runner, state *projection.State, old draft) erro
 
 	if old == nil {
 		i.choosePool(state)
+	}
+	if i.takesTargetsName {
+		i.Name = i.Function.Name + i.Automation.Name
 	}
 	return who.resolve(state, &i.RunningUser, was.RunningUser)
 }

@@ -118,7 +118,8 @@ func (m *many) commands() (commands []command.Command, places []int) {
 		}
 		by := m.changer.by(m.r)
 		by.CauseIndex = place
-		c, err := m.changer.newCreate(by, eventlog.EntityItem, command.ReadBody(raw), m.changer.scheduler.NewID(eventlog.PrefixItem))
+		id := m.changer.scheduler.NewID(eventlog.PrefixItem)
+		c, err := command.NewCreate(by, eventlog.EntityItem, raw, id)
 		if err = cmp.Or(m.r.refusals[place], err); err != nil {
 			m.refuse(place, err)
 			continue
@@ -126,7 +127,7 @@ func (m *many) commands() (commands []command.Command, places []int) {
 		if m.replaces != nil {
 			c.Replaces = m.replaces[place]
 		}
-		commands, places = append(commands, c), append(places, place)
+		commands, places = append(commands, storingMerge(c, id)), append(places, place)
 	}
 	return commands, places
 }

@@ -32,7 +32,7 @@ func (h *records) create(ctx context.Context, r *request) (any, error) {
 		return nil, err
 	}
 
-	c, err := h.changer.newCreate(h.changer.by(r), h.kind.Entity, r.body, h.scheduler.NewID(h.kind.Prefix))
+	c, err := command.NewCreateOf(h.changer.by(r), h.kind.Entity, r.body, h.scheduler.NewID(h.kind.Prefix))
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package rehearsal
 
 import (
+	"cmp"
 	"encoding/json/jsontext"
 	"encoding/json/v2"
 	"fmt"
@@ -25,7 +26,7 @@ func (e enqueuer) respond(request wire.Item) (wire.CallbackResult, error) {
 	if request.Operation == "item.create_many" {
 		response, err = e.createMany(request.RequestID, request.Data)
 	} else {
-		response, err = e.create(request.RequestID, request.Data)
+		response, err = e.create(command.NewSingleItem, request.RequestID, request.Data)
 	}
 	if err != nil {
 		return refusal(err), nil
@@ -43,7 +44,7 @@ func (e enqueuer) createMany(requestID string, body jsontext.Value) (any, error)
 
 	results := make([]any, len(in.Items))
 	for n, fields := range in.Items {
-		results[n], err = e.create(fmt.Sprint(requestID, "/", n), fields)
+		results[n], err = e.create(newListedItem, fmt.Sprint(requestID, "/", n), fields)
 		if err != nil {
 			results[n] = api.ErrorBody{Error: api.AsError(err)}
 		}
@@ -55,16 +56,23 @@ func (e enqueuer) createMany(requestID string, body jsontext.Value) (any, error)
 	return map[string]any{"results": results}, nil
 }
 
-func (e enqueuer) create(requestID string, body jsontext.Value) (*api.Item, error) {
+// itemReader makes the command for an item of a request.
+type itemReader func(by command.By, request command.Body, id string) (command.Create, error)
+
+func newListedItem(by command.By, request command.Body, id string) (command.Create, error) {
+	return command.NewCreateOf(by, eventlog.EntityItem, request, id)
+}
+
+func (e enqueuer) create(read itemReader, requestID string, body jsontext.Value) (*api.Item, error) {
 	by := command.By{Now: e.now, Zones: new(zone.Database).Load}
-	c, err := command.NewCreate(by, eventlog.EntityItem, body, command.ScheduledID(e.run, e.now, requestID))
+	c, err := read(by, command.ReadBody(body), command.ScheduledID(e.run, e.now, requestID))
 	if err != nil {
 		return nil, err
 	}
 
 	item := &api.Item{Status: api.Queued, ItemSpec: *c.Item(), RunningUser: eventlog.Ref{ID: e.user}}
 	item.ID = c.ID
-	item.Name = c.Name()
+	item.Name = cmp.Or(c.Name(), item.Function.Name, item.Function.ID)
 	item.ScheduledBy = e.run
 
 	e.show(item)

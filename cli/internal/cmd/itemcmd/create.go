@@ -24,7 +24,6 @@ type formOptions struct {
 
 func bindForm(form *crud.Form) {
 	opts := formOptions{form: form}
-	form.Required = []string{"name"}
 	form.Complete = opts.addTime
 
 	form.Bind("key") // only a create sets it
@@ -89,9 +88,6 @@ func create(ctx context.Context, s *cmdkit.Session, n crud.Entity[api.Item], wai
 	}
 	if err := n.Form.NeedsTarget(ctx, s); err != nil {
 		return err
-	}
-	if !n.Form.HasAny("run_date_time", "after") {
-		return input.Usagef("create needs --at or --in: see belfry item create --help")
 	}
 
 	at, _ := n.Form.Fields["run_date_time"].(string) // with --time-zone, it has an offset by now
