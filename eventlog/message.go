@@ -43,7 +43,8 @@ type Effect struct {
 	Until Time `json:"until,omitzero"`
 	// Times is set if the failure stands for several events, whose items had no room in the commit.
 	Times int `json:"times,omitzero"`
-	// Warning names the fields that a rule of release 0.7.0 has passed on with *** in place of a secret.
+	// Warning says that the rule has kept or replaced a job of another function. In release 0.7.0, it names the fields that a
+	// rule has passed on with *** in place of a secret.
 	Warning string `json:"warning,omitzero"`
 }
 

@@ -15,8 +15,13 @@ const (
 	AgainRefuse  Again = "refuse"
 	AgainKeep    Again = "keep"
 	AgainReplace Again = "replace"
+	AgainFollow  Again = "follow"
 	AgainAdd     Again = "add"
 )
+
+// Replaces reports whether the new job replaces one that has not begun. With AgainFollow, a job that has begun stays, and
+// the new one waits for its end.
+func (a Again) Replaces() bool { return a == AgainReplace || a == AgainFollow }
 
 // RuleID is an item's reference to a rule.
 type RuleID string

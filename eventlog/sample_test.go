@@ -241,6 +241,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, partOfSample(head))
 	payloads = append(payloads, strictSamples(head)...)
 	payloads = append(payloads, confidentialSamples()...)
+	payloads = append(payloads, followSamples(head)...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

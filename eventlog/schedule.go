@@ -27,6 +27,8 @@ type ScheduleRefusal struct {
 type ScheduleAnswered struct {
 	RunAttempt
 	Answer ScheduleAnswer `json:"answer"`
+	// Warning says that the item of the answer has another function than the one that the code asked for.
+	Warning string `json:"warning,omitzero"`
 }
 
 func (*ScheduleAnswered) verb() string { return "schedule_answered" }

@@ -59,12 +59,13 @@ func (v *Snapshot) entriesBetween(prefix string, from, to eventlog.Time) iter.Se
 
 // DueClass is what the index says about the possible reasons for which a due job waits.
 type DueClass struct {
-	Target string
-	Rule   string // whose pause would block the job
-	Keyed  bool   // the queue of a key may block it
-	Steps  bool   // it continues after a step
-	Draft  bool   // it may need other packages than its function
-	Pool   string // see Due.Pool
+	Target  string
+	Rule    string // whose pause would block the job
+	Keyed   bool   // the queue of a key may block it
+	Follows bool   // see Job.Follows
+	Steps   bool   // it continues after a step
+	Draft   bool   // it may need other packages than its function
+	Pool    string // see Due.Pool
 }
 
 // DueBy visits the queued jobs that were due at a time, the earliest first. It yields their due times and ids.
@@ -83,7 +84,7 @@ func (v *Snapshot) DueBy(at eventlog.Time) iter.Seq2[Cursor, DueClass] {
 					clear(parsed)
 				}
 				d := parseDue(key, value)
-				class = DueClass{Target: d.Target, Rule: d.rule(), Pool: d.Pool(), Keyed: d.mayQueue, Steps: d.NeedsSteps || d.StartsCalls, Draft: d.Draft}
+				class = DueClass{Target: d.Target, Rule: d.rule(), Pool: d.Pool(), Keyed: d.mayQueue, Follows: d.follows, Steps: d.NeedsSteps || d.StartsCalls, Draft: d.Draft}
 				parsed[string(value)] = class
 			}
 

@@ -18,6 +18,7 @@ type QueueClass struct {
 	Line
 	Rule    string // whose pause would block the jobs
 	Keyed   bool   // the queue of a key may block each of them
+	Follows bool   // see Job.Follows
 	Retries bool   // see Job.WaitsForRetry
 	// Irregular says that each job may need other code or other executors than a new job of its function.
 	Irregular bool
@@ -32,12 +33,12 @@ func (job *Job) isIrregular() bool {
 }
 
 func (d *Due) class() QueueClass {
-	return QueueClass{Line: Line{d.Target, d.Pool()}, Rule: d.rule(), Keyed: d.mayQueue, Retries: d.retries, Irregular: d.irregular}
+	return QueueClass{Line: Line{d.Target, d.Pool()}, Rule: d.rule(), Keyed: d.mayQueue, Follows: d.follows, Retries: d.retries, Irregular: d.irregular}
 }
 
 // QueueClass returns the class of a queued job.
 func (e *Entry) QueueClass() QueueClass {
-	return QueueClass{Line: Line{e.Target, e.Pool}, Rule: e.holdingRule(), Keyed: e.mayQueue(), Retries: e.retries, Irregular: e.irregular}
+	return QueueClass{Line: Line{e.Target, e.Pool}, Rule: e.holdingRule(), Keyed: e.mayQueue(), Follows: e.Follows, Retries: e.retries, Irregular: e.irregular}
 }
 
 // Backlog has the jobs of one class whose time has come. It is valid until the state changes.

@@ -37,7 +37,7 @@ type Due struct {
 	expiry    *expiry // nil for most
 	place     int32   // in the heap, plus one; 0 when not in it
 
-	retries, irregular bool // see QueueClass
+	retries, irregular, follows bool // see QueueClass
 }
 
 // Holder keeps entries that TakeDue has returned. Evolve tells it when one becomes stale, so that its counts are exact.
@@ -48,7 +48,7 @@ func dueOf(job *Job) *Due {
 		ID: job.ID, Target: job.Target, At: job.Live.Due, For: job.RunDateTime, Priority: int32(job.Live.Priority),
 		StartsCalls: job.HasCallsToStart(), NeedsSteps: job.HasSteps() || job.Progress().Steps > 0, OfTrigger: job.Kind == KindTrigger,
 		skippable: job.skippable(), names: dueNames(job), expiry: expiryOf(job.ID, job.Expires()),
-		Request: job.Request, mayQueue: job.mayQueue(), arrival: job.Arrival,
+		Request: job.Request, mayQueue: job.mayQueue(), follows: job.Follows, arrival: job.Arrival,
 		hold: uint32(job.Live.ArrivedInHold), Draft: job.Live.Draft != nil, retries: job.WaitsForRetry(), irregular: job.isIrregular(),
 	}
 }
@@ -94,7 +94,7 @@ func (d *Due) rank() uint64       { return d.arrival }
 func (d *Due) key() string { return timeKey(prefixDue, d.At, numberKey(d.arrival)) + d.ID }
 
 func (d *Due) row() indexRow {
-	head, expires := []byte{bits(d.StartsCalls, d.skippable, d.NeedsSteps, d.OfTrigger, d.mayQueue, d.Draft)}, eventlog.Time(0)
+	head, expires := []byte{bits(d.StartsCalls, d.skippable, d.NeedsSteps, d.OfTrigger, d.mayQueue, d.Draft, d.follows)}, eventlog.Time(0)
 	if d.expiry != nil {
 		expires = d.expiry.at
 	}
@@ -118,6 +118,7 @@ func parseDue(key, value []byte) *Due {
 	d.Request = uint32(number())
 	d.mayQueue = bit(flags, 4)
 	d.Draft = bit(flags, 5)
+	d.follows = bit(flags, 6)
 	d.arrival = binary.BigEndian.Uint64(key[arrivalAt:])
 	d.hold = uint32(number())
 	flags = byte(number())

@@ -85,7 +85,7 @@ func encodeEntry(job *Job) string {
 	for _, n := range [...]int64{
 		int64(job.Created), int64(job.RunDateTime), int64(job.FirstClaimed), int64(job.Live.Due - job.RunDateTime), int64(job.Seq), int64(job.Fired),
 		int64(job.Batch), int64(job.Revision), int64(job.Failure), int64(job.Took), int64(job.Pinned()), int64(job.dueTime()),
-		int64(bits(job.WaitsForRetry(), job.isIrregular(), job.mayRerunCall())), int64(attempts), int64(claimed - job.FirstClaimed),
+		int64(bits(job.WaitsForRetry(), job.isIrregular(), job.mayRerunCall(), job.Follows)), int64(attempts), int64(claimed - job.FirstClaimed),
 	} {
 		b = binary.AppendVarint(b, n)
 	}
@@ -136,6 +136,7 @@ func (e *Entry) decode(b []byte) {
 	e.retries = bit(flags, 0)
 	e.irregular = bit(flags, 1)
 	e.MayRerunCall = bit(flags, 2)
+	e.Follows = bit(flags, 3)
 	e.Attempts = int(number())
 	e.Claimed = e.FirstClaimed + eventlog.Time(number())
 	e.Modified = 0

@@ -41,6 +41,8 @@ type Job struct {
 	Repeated bool `json:"repeated" cbor:"32,keyasint,omitempty"`
 	// HandsOn says that the run has completed with a Successor, so its work is not done yet.
 	HandsOn bool `json:"hands_on,omitzero" cbor:"61,keyasint,omitempty"`
+	// Follows says that the job begins only when the other jobs of its key have ended.
+	Follows bool `json:"follows,omitzero" cbor:"62,keyasint,omitempty"`
 	// NamedByKey says that it was created with its key as its name. Such a name is content.
 	NamedByKey bool `json:"named_by_key" cbor:"31,keyasint,omitempty"`
 	// Failure is the same for runs that failed with the same error, and 0 for all others.
@@ -320,6 +322,7 @@ func (job *Job) created(e *eventlog.Event, d *eventlog.ItemCreated) {
 		job.Live.ReactsTo = eventlog.RunOfItem(d.AbortOf)
 	}
 	job.succeed(d.Succession)
+	job.Follows = d.Follows
 	job.Key, job.Rule, job.NamedByKey = d.Key, string(d.Rule), namedByKey(d.Name, d.Key)
 	job.specChanged(e)
 }
@@ -382,6 +385,7 @@ func (job *Job) called(e *eventlog.Event, d *eventlog.RunCreated) {
 		l.Continues = d.Continues
 	}
 
+	job.Follows = d.Follows
 	l.FirstCaller = d.FirstCaller
 	l.CallerKey = d.CallerKey
 	if d.CallerKey != nil { // the code of a call sees no key, also in a rerun that queues

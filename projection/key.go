@@ -8,8 +8,9 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 )
 
-// A key is unique among open jobs. If a rule needs another item while one with its key is open, or a run schedules its
-// successor, the new one gets a number: backup~2. A key and its numbered ones are a family, and the key finds all of them.
+// A key is unique among open jobs. If a rule needs another item while one with its key is open, a run schedules its
+// successor, or an item follows a run, the new one gets a number: backup~2. A key and its numbered ones are a family, and the
+// key finds all of them.
 
 // KeyNumberMark stands between a key and its number.
 const KeyNumberMark = "~"
@@ -48,12 +49,13 @@ type KeyedJob struct {
 	Rule        string        `cbor:"47,keyasint,omitempty"` // that has made it, or the item of which it is a rerun
 	Rerun       bool          `cbor:"48,keyasint,omitempty"`
 	Item        bool          `cbor:"49,keyasint,omitempty"`
+	Follows     bool          `cbor:"62,keyasint,omitempty"`
 }
 
 func keyedOf(job *Job) KeyedJob {
 	return KeyedJob{
 		Key: job.Key, ID: job.ID, Begun: job.FirstClaimed != 0, Arrival: job.Arrival, RunDateTime: job.RunDateTime,
-		Rule: job.ruleKey().Rule, Rerun: job.RetryOf != "", Item: job.Kind == KindItem,
+		Rule: job.ruleKey().Rule, Rerun: job.RetryOf != "", Item: job.Kind == KindItem, Follows: job.Follows,
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 )
 
 // A family is a FIFO queue while one of its jobs comes from a rule with one_at_a_time. Only the head of a queue may begin.
+// In any other family, only the jobs with Follows wait for the head. So a keyed job without that flag costs no read.
 
 // keyQueues has what the leader needs to start the next job of a queue. Its maps are by family, unless they say otherwise.
 type keyQueues struct {
@@ -22,8 +23,18 @@ type keyQueues struct {
 
 type blockedJobs struct {
 	// turn saves Hold from reading the family for each job. Invariant: it equals State.turnOf.
-	turn string
+	turn turn
 	byID map[string]*Due
+}
+
+// turn says for which job the others of a family wait. It is zero if none waits.
+type turn struct {
+	id      string
+	ofQueue bool // else only the jobs with Follows wait
+}
+
+func (t turn) blocks(id string, follows bool) bool {
+	return t.id != "" && t.id != id && (follows || t.ofQueue)
 }
 
 // head returns the id of the job that has begun, or else of the first one to arrive. It is "" without open jobs.
@@ -73,18 +84,26 @@ func (s *State) isQueue(name string, f family) bool {
 	return slices.ContainsFunc(f.Open, func(job KeyedJob) bool { return s.rules.oneAtATime[job.Rule] })
 }
 
-// turnOf returns the id of the job for which all others of a family wait: the head, or before it a run whose calls have
-// outlasted it. It is "" unless the family is a queue.
-func (s *State) turnOf(name string) string {
-	f := s.families.peek(name)
-	switch runs := s.queues.draining[name]; {
-	case !s.isQueue(name, f):
-		return ""
-	case len(runs) > 0:
-		return slices.Min(slices.Collect(maps.Keys(runs)))
-	}
-	return f.head()
+func (f family) hasFollower() bool {
+	return slices.ContainsFunc(f.Open, func(job KeyedJob) bool { return job.Follows })
 }
+
+// turnOf returns the turn of a family: that of the head, or before it that of a run whose calls have outlasted it.
+func (s *State) turnOf(name string) turn {
+	f := s.families.peek(name)
+	isQueue := s.isQueue(name, f)
+
+	switch runs := s.queues.draining[name]; {
+	case !isQueue && !f.hasFollower():
+		return turn{}
+	case len(runs) > 0:
+		return turn{slices.Min(slices.Collect(maps.Keys(runs))), isQueue}
+	}
+	return turn{f.head(), isQueue}
+}
+
+// HasFollower says that an open job of a key has Follows.
+func (s *State) HasFollower(key string) bool { return s.families.get(key).hasFollower() }
 
 // HasKeyQueues says that one_at_a_time may block some jobs with a key.
 func (s *State) HasKeyQueues() bool { return len(s.rules.oneAtATime) > 0 }
@@ -107,43 +126,46 @@ func (s *State) QueueHead(key string) *Job {
 func (job *Job) mayQueue() bool { return job.Key != "" && job.FirstClaimed == 0 }
 
 // QueuedBehind returns the id of the item or the run for which a job waits in the queue of its key; "" if there is none.
-func (s *State) QueuedBehind(job *Job) string {
-	if !job.mayQueue() || len(s.rules.oneAtATime) == 0 {
-		return ""
+func (s *State) QueuedBehind(job *Job) string { return s.turnBefore(job).id }
+
+// turnBefore returns the turn that blocks a job, or zero.
+func (s *State) turnBefore(job *Job) turn {
+	if !job.mayQueue() || !job.Follows && !s.HasKeyQueues() {
+		return turn{}
 	}
 
-	var turn string
+	var current turn
 	name := FamilyOf(job.Key)
 	if blocked := s.queues.blocked[name]; blocked != nil {
-		turn = blocked.turn
+		current = blocked.turn
 	} else {
-		turn = s.turnOf(name)
+		current = s.turnOf(name)
 	}
 
-	if turn == job.ID {
-		return ""
+	if !current.blocks(job.ID, job.Follows) {
+		return turn{}
 	}
-	return turn
+	return current
 }
 
-// WaitsForKey says that a job does not begin because of one_at_a_time: see QueuedBehind.
+// WaitsForKey says that a job does not begin because of one_at_a_time or Follows: see QueuedBehind.
 func (s *State) WaitsForKey(job *Job) bool { return s.QueuedBehind(job) != "" }
 
 // holdBehindKey is the part of Hold for queues.
 func (s *State) holdBehindKey(d *Due) (held bool) {
-	if !d.mayQueue || len(s.rules.oneAtATime) == 0 { // it saves a read
+	if !d.mayQueue || !d.follows && !s.HasKeyQueues() { // it saves a read
 		return false
 	}
 
 	job := s.jobs.peek(d.ID)
-	turn := s.QueuedBehind(job)
-	if turn == "" {
+	before := s.turnBefore(job)
+	if before.id == "" {
 		return false
 	}
 
 	name := FamilyOf(job.Key)
 	if s.queues.blocked[name] == nil {
-		s.queues.blocked[name] = &blockedJobs{turn: turn, byID: map[string]*Due{}}
+		s.queues.blocked[name] = &blockedJobs{turn: before, byID: map[string]*Due{}}
 	}
 	s.queues.blocked[name].byID[d.ID] = d
 	return true
@@ -177,14 +199,16 @@ func (s *State) advanceQueue(name string) {
 	}
 
 	blocked.turn = s.turnOf(name)
-	if blocked.turn == "" {
-		for _, d := range blocked.byID {
-			s.PutBack(d)
+	if !blocked.turn.ofQueue {
+		for id, d := range blocked.byID {
+			if !blocked.turn.blocks(id, d.follows) {
+				s.PutBack(d)
+				delete(blocked.byID, id)
+			}
 		}
-		clear(blocked.byID)
 	}
 
-	if head := blocked.byID[blocked.turn]; head != nil {
+	if head := blocked.byID[blocked.turn.id]; head != nil {
 		s.PutBack(head)
 		delete(blocked.byID, head.ID)
 	}

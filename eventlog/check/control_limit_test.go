@@ -48,7 +48,26 @@ func (g *validLog) addLimits() *ruleLog {
 		r.attempt("claimed", id)
 		r.attempt("failed", id)
 	}
+
+	r.addFollowers()
 	return r
+}
+
+// addFollowers adds an item that runs, one that follows it, and one that replaces the second.
+func (g *ruleLog) addFollowers() {
+	follower := func(key string) fields {
+		return fields{"run_date_time": iso(92), "function": functionRef, "key": key, "follows": true}
+	}
+
+	g.now = 92
+	g.put("sci_w1", "item.created", "sci_w1", follower("f"))
+	g.attempt("claimed", "sci_w1")
+	g.put("sci_w2", "item.created", "sci_w2", follower("f~2"))
+	g.put("sci_w2 replaced", "item.canceled", "sci_w2", fields{"reason": "replaced by sci_w3"}).envelope["actor"] = "admin"
+	g.put("sci_w3", "item.created", "sci_w3", follower("f~3"))
+	g.attempt("failed", "sci_w1")
+	g.attempt("claimed", "sci_w3")
+	g.attempt("failed", "sci_w3")
 }
 
 func TestNoViolationInAValidLogWithLimits(t *testing.T) {
@@ -113,6 +132,8 @@ func limitControls() (all []control) {
 		{"Q5", "a first claim after start_within", set("sci_c1", "start_within", "9s")},
 		{"Q5", "an expiry within start_within", func(g *ruleLog) { g.named["expiry"].at = 80 }},
 		{"Q6", "two items of a key under way", func(g *ruleLog) { g.moveAfter(g.named["sci_k1 failed"], g.named["sci_k2 claimed"]) }},
+		{"Q7", "a follower beside the running item", func(g *ruleLog) { g.moveAfter(g.named["sci_w1 failed"], g.named["sci_w3 claimed"]) }},
+		{"Q7", "a follower that leaves the waiting item", func(g *ruleLog) { g.drop("sci_w2 replaced") }},
 		{"M2", "an item without the start_within of its rule", set("sci_k1", "start_within", "2m")},
 	} {
 		all = append(all, control{c.property, c.name, func(g *validLog) { c.plant(g.addLimits()) }})

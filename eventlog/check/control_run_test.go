@@ -181,7 +181,7 @@ func TestControls(t *testing.T) {
 }
 
 func TestEachPropertyHasAControl(t *testing.T) {
-	const properties = "L1 L2 L3 L4 L5 L6 L7 C1 C2 C3 C4 C5 C6 C7 C8 C9 R1 R2 R3 R4 R5 R6 R8 R9 K1 M1 M2 M3 M4 M5 M6 M7 S1 S2 S3 S4 S5 S6 S7 S8 S9 Q1 Q2 Q3 Q4 Q5 Q6 U1 U2 U3 E1 P1 P2 P3 N1 N4 B1 B2 B3"
+	const properties = "L1 L2 L3 L4 L5 L6 L7 C1 C2 C3 C4 C5 C6 C7 C8 C9 R1 R2 R3 R4 R5 R6 R8 R9 K1 M1 M2 M3 M4 M5 M6 M7 S1 S2 S3 S4 S5 S6 S7 S8 S9 Q1 Q2 Q3 Q4 Q5 Q6 Q7 U1 U2 U3 E1 P1 P2 P3 N1 N4 B1 B2 B3"
 	var found []string
 	for _, c := range controls() {
 		found = append(found, c.property)

@@ -148,6 +148,8 @@
 //	Q4  Nothing is claimed during the pause or the snooze of its limit, its group or its function.
 //	Q5  A run begins within its start_within. Belfry cancels it as expired only after that.
 //	Q6  With one_at_a_time, no item begins while another one of its key is under way.
+//	Q7  An item with again "follow" replaces the jobs of its key that have not begun. Neither it nor a rerun that
+//	    follows begins while another job of the key is under way.
 //
 // Of users, judged by Commit:
 //

@@ -182,6 +182,7 @@ type Facts struct {
 	Calls     *Calls          `json:"calls"`
 	Continues string          `json:"continues"`
 	CallerKey callerKey       `json:"caller_key"`
+	Follows   bool            `json:"follows"`
 	Answers   []keptAnswer    `json:"answers"`
 	CalledBy  *CalledBy       `json:"called_by"`
 	Steps     json.RawMessage `json:"steps"` // that a repeated run keeps; of an automation, its list

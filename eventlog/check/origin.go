@@ -10,6 +10,8 @@ type origin struct {
 	key   string
 	rule  *rule // that has made the item
 	count int   // for how many messages it stands
+	// follows says that it waits for the other jobs of its key.
+	follows bool
 	// position is that of the message that has made the item: see heard.
 	position int
 	// repeatsRule is the id of the rule that has made the first item of a repeated run.

@@ -190,6 +190,7 @@ func (p *past) adoptJob(e *Event, id string, r *restatement) {
 	}
 	if r.Key != "" {
 		l.ensureOrigin().key = r.Key
+		l.origin.follows = r.Follows
 		p.keys.open[familyOf(r.Key)] = append(p.keys.open[familyOf(r.Key)], l)
 	}
 }

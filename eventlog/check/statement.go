@@ -38,6 +38,7 @@ type restatement struct {
 	Target       string    `json:"target"`
 	Runner       string    `json:"runner"`
 	Key          string    `json:"key"`
+	Follows      bool      `json:"follows"`
 	RunDateTime  time.Time `json:"run_date_time"`
 	FirstClaimed time.Time `json:"first_claimed"`
 	Live         struct {

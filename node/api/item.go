@@ -51,6 +51,8 @@ type Item struct {
 
 	// Note names the required parameters that the data is missing. Only the response to a change has it.
 	Note string `json:"note,omitzero"`
+	// Warning says that a job of another function had the key. Only the response to a create has it.
+	Warning string `json:"warning,omitzero"`
 
 	// Omitted names the fields that a list with Brief has left out or shortened.
 	Omitted []string `json:"omitted,omitzero"`
@@ -73,7 +75,7 @@ type ItemInput struct {
 	After       *string `json:"after,omitzero"`     // a duration from now, in place of RunDateTime
 	// Key names the item in an update, in place of ID. Again is for a create.
 	Key         *string        `json:"key,omitzero"`
-	Again       *string        `json:"again,omitzero"` // what a create does while an unfinished item or run has its Key: refuse it, keep the old one, or replace it
+	Again       *string        `json:"again,omitzero"` // what a create does while an unfinished item or run has its Key: refuse it, keep the old one, replace it, or follow it if it has begun
 	Status      *Status        `json:"status,omitzero"`
 	Function    *RefInput      `json:"function,omitzero"`
 	Automation  *RefInput      `json:"automation,omitzero"`
@@ -205,6 +207,7 @@ func itemKind() Kind {
 		{Name: "name", Means: "a name of at most 200 characters; it need not be unique. In `item.create`, it defaults to the name of the function", Help: "its `NAME`"},
 		descriptionField(),
 		{Name: "note", Means: "names the required parameters that `data` is missing; only in the response to a change"},
+		keyWarningField("a create"),
 		{Name: "status", Means: "the state of the item. In an update, `Canceled` cancels it"},
 		{Name: "run_date_time", Means: "the due time; an item whose time has passed is due at once. Give this or `after`. Without both, `item.create` makes the item due now", Flag: "at", Help: "when to run: a `TIME` such as 2099-12-24T18:00:00Z, in UTC unless it has an offset"},
 		{Name: "time_zone", Means: "the zone that its run sees as `run.time_zone`; absent for UTC. In a request, also the zone of a `run_date_time` without an offset"},
@@ -251,6 +254,7 @@ func itemKind() Kind {
 			`belfry item create --name greet --at "2099-03-01 09:00" --time-zone Europe/Berlin --function hello`,
 			"belfry item create --function hello --wait --follow",
 			"belfry item create --name greet --key lead/42/greet --again replace --in 1d --function hello",
+			"belfry item create --key doc/7/index --again follow --in 5s --function hello",
 			"belfry item get greet",
 			"belfry item get --key lead/42/greet",
 			"belfry item list --key 'lead/42/*'",
@@ -262,6 +266,10 @@ func itemKind() Kind {
 			"belfry item cancel --key lead/42/greet",
 		},
 	}
+}
+
+func keyWarningField(request string) Field {
+	return Field{Name: "warning", Means: "names both functions if a job of [another function had the key](../idempotency.md#keys-of-different-functions); only in the response to " + request}
 }
 
 func dataFromField() Field {

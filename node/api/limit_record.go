@@ -81,7 +81,7 @@ type Held struct {
 	Until eventlog.Time `json:"until,omitzero"`
 	// Error says why the packages cannot be installed, which secret cannot be decrypted, or which task is missing.
 	Error string `json:"error,omitzero"`
-	// Behind is the id of the item or the run for which one_at_a_time waits. If that has ended, its calls have not.
+	// Behind is the id of the item or the run for which one_at_a_time or again: follow waits. If that has ended, its calls have not.
 	Behind string `json:"behind,omitzero"`
 }
 

@@ -64,6 +64,8 @@ type Run struct {
 	FileCount       int                `json:"file_count,omitzero"`     // run.files lists them
 	// Note says what a rerun does again, one sentence to a line. Only the response to run.retry has it.
 	Note string `json:"note,omitzero"`
+	// Warning says that a job of another function had the key. Only the response to a manual run has it.
+	Warning string `json:"warning,omitzero"`
 
 	DataFrom string `json:"data_from,omitzero"` // only in lists: see eventlog.ItemCreated
 
@@ -337,6 +339,7 @@ func runKind() Kind {
 			{Name: "file_count", Means: "how many files it has attached; `run.files` lists them"},
 			{Name: "sandbox", Means: "the sandbox level in which the last attempt ran"}, {Name: "stopped", Means: "how a canceled or timed-out run ended: its code stopped when `asked`, or was `killed`. After `unconfirmed`, its executor was silent or stuck, so the code may have continued"},
 			{Name: "note", Means: "what a rerun does again, one sentence to a line; only in the response to `run.retry`"},
+			keyWarningField("`function.run` or `automation.run`"),
 			{Name: "history_since", Means: "when history begins; set if pruning has removed the first `steps` of an ended run, or may have removed its `logs`"},
 		}, endFields()...),
 		Examples: []string{

@@ -60,7 +60,8 @@ func NewCall(by By, in api.Call, of eventlog.Entity, run string) (Call, error) {
 	c.New.Try, c.New.Key, c.Again = in.Try, in.Key, eventlog.Again(in.Again)
 	var err error
 	c.New.Data, err = parseData(in.Data)
-	return c, cmp.Or(err, checkKey(in.Key), checkAgain(c.Again, in.Key))
+	return c, cmp.Or(err, checkKey(in.Key), checkAgain(c.Again, in.Key),
+		must(c.Again != eventlog.AgainFollow, api.Invalid, "again", `only an item can follow a run: use item.create, or set again to "keep"`))
 }
 
 func refuseRerunOptions(in api.Call) error {
@@ -183,6 +184,7 @@ func (c Call) decide(state *projection.State) ([]eventlog.Event, error) {
 	if created.RetryOf != "" {
 		inheritCaller(state, &created)
 		inheritWork(state, &created)
+		created.Follows = rerunFollows(state, of)
 
 		key, err := keyOfRerun(state, &created)
 		if err != nil {
@@ -192,7 +194,7 @@ func (c Call) decide(state *projection.State) ([]eventlog.Event, error) {
 		created.Key = key
 		return c.withSignals(state, of, &created), nil
 	}
-	events, _, err := c.freeKey(state, keyed{id: c.Run, key: created.Key, again: c.Again, differs: func(open *projection.Job) []string {
+	events, _, err := c.freeKey(state, keyed{id: c.Run, key: created.Key, target: created.Function.ID + created.Automation.ID, again: c.Again, differs: func(open *projection.Job) []string {
 		asked := draftOfItem(open)
 		asked.Function, asked.Automation, asked.Data, asked.RunningUser = created.Function, created.Automation, created.Data, eventlog.UserID(created.RunningUser)
 		return c.differences(draftOfItem(open), "", asked, "")

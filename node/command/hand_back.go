@@ -1,6 +1,8 @@
 package command
 
 import (
+	"cmp"
+
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -54,7 +56,7 @@ func (c FinishAttempt) handBack(state *projection.State, job *projection.Job) []
 	})
 	waitsUnderKey := job.Kind == projection.KindItem && job.Key != "" && job.Live.Run.Attempts() == 1
 
-	reason := missedCancel(state, job)
+	reason := cmp.Or(missedCancel(state, job), h.missedReplacement())
 	if reason == "" {
 		if waitsUnderKey {
 			h.keepOne()
@@ -73,6 +75,20 @@ func (c FinishAttempt) handBack(state *projection.State, job *projection.Job) []
 		h.events = append(h.events, c.passCountOn(state, job)...)
 	}
 	return c.passSignalsOn(state, job, h.events)
+}
+
+// missedReplacement is the reason of a cancel if an item with again: follow has spared the job only because of its claim.
+func (h *handBack) missedReplacement() string {
+	if h.job.Key == "" || h.job.Live.Run.Attempts() > 1 {
+		return ""
+	}
+
+	for _, other := range h.state.KeyedJobs(projection.FamilyOf(h.job.Key)) {
+		if other.Follows && other.Item && other.Arrival > h.job.Arrival {
+			return reasonReplacedBy + other.ID
+		}
+	}
+	return ""
 }
 
 func (h *handBack) add(job *projection.Job, p eventlog.Payload) {

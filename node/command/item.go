@@ -101,22 +101,24 @@ func (i *itemDraft) checkKey(old draft) error {
 
 // item creates an item, whose first event is given.
 func (c Create) item(state *projection.State, created eventlog.Event, item *itemDraft) ([]eventlog.Event, error) {
-	next := keyed{id: c.ID, key: item.Key, again: item.Again, scheduledBy: item.ScheduledBy, differs: func(open *projection.Job) []string {
+	next := keyed{id: c.ID, key: item.Key, target: item.Target(), again: item.Again, scheduledBy: item.ScheduledBy, differs: func(open *projection.Job) []string {
 		was := draftOfItem(open)
 		was.followPool(state, item)
 		was.followRename(state, item)
 		return c.differences(was, open.Live.CreatedBy, item.askedAt(open.Created), c.User)
 	}}
+	created.Data.(*eventlog.ItemCreated).Follows = item.Again == eventlog.AgainFollow && item.Key != ""
+
 	if c.Replaces != "" {
 		return c.replacement(state, created, next)
 	}
 	if earlier := next.mergedBefore(state); earlier != nil {
-		return nil, &ExistingError{ID: earlier.ID}
+		return nil, &ExistingError{ID: earlier.ID, Warning: collisionOf(state, earlier, next.target).keptWarning()}
 	}
 
 	events, key, err := c.freeKey(state, next)
 	if existing, ok := errors.AsType[*ExistingError](err); ok && c.StoresMerge {
-		return []eventlog.Event{c.jobEvent(state.Job(existing.ID), &eventlog.ItemMerged{ID: c.ID})}, nil
+		return []eventlog.Event{c.jobEvent(state.Job(existing.ID), &eventlog.ItemMerged{ID: c.ID, Warning: existing.Warning})}, nil
 	}
 	if err != nil {
 		return nil, err

@@ -16,6 +16,8 @@ import (
 type ExistingError struct {
 	ID  string
 	Seq uint64 // of a message's commit
+	// Warning says that the job with the ID has another function than the one that was asked for.
+	Warning string
 }
 
 func (e *ExistingError) Error() string { return e.ID + " exists" }
@@ -38,16 +40,17 @@ func checkAgain(again eventlog.Again, key string) error {
 	switch again {
 	case "":
 		return nil
-	case eventlog.AgainRefuse, eventlog.AgainKeep, eventlog.AgainReplace:
+	case eventlog.AgainRefuse, eventlog.AgainKeep, eventlog.AgainReplace, eventlog.AgainFollow:
 		return must(key != "", api.Invalid, "again", "again needs a key: give one, or leave again out")
 	default:
-		return api.Errorf(api.Invalid, "again", `%s is not a valid value: use "refuse", "keep" or "replace"`, show(string(again)))
+		return api.Errorf(api.Invalid, "again", `%s is not a valid value: use "refuse", "keep", "replace" or, for an item, "follow"`, show(string(again)))
 	}
 }
 
 // keyed is a new item or run that may have a key.
 type keyed struct {
 	id, key     string
+	target      string // the id of its function or automation
 	again       eventlog.Again
 	scheduledBy string // the run whose code asks for it
 	replaces    string // an item whose cancel frees its key anyway
@@ -62,16 +65,22 @@ func (by By) freeKey(state *projection.State, next keyed) (events []eventlog.Eve
 	family := state.OpenFamily(next.key)
 	passesOn := slices.ContainsFunc(family, func(job *projection.Job) bool { return job.RunID() == next.scheduledBy })
 	for _, open := range family {
-		switch {
+		switch clash := collisionOf(state, open, next.target); {
 		case open.ID == next.replaces:
 		case passesOn && open.Status == projection.Processing: // the run that schedules its successor; its predecessor may still run, too
 			stay = append(stay, projection.KeyedJob{Key: open.Key})
-		case next.again != eventlog.AgainReplace:
-			return nil, "", next.taken(open)
+		case clash.isRefused(next.again):
+			return nil, "", clash.refusal(next.key)
+		case next.again == eventlog.AgainFollow && open.FirstClaimed != 0:
+			stay = append(stay, projection.KeyedJob{Key: open.Key})
+		case !next.again.Replaces():
+			return nil, "", next.taken(open, clash)
 		case open.Status != projection.Queued:
 			return nil, "", api.Errorf(api.IllegalTransition, "key", "%s has the key %s and is Processing: wait for its end, or stop it with run.cancel", open.RunID(), show(next.key))
 		default:
-			events = append(events, by.cancelEvent(open, reasonReplacedBy+next.id))
+			canceled := cancelOf(open, clash.cancelReason(next.id))
+			canceled.Warning = clash.replacedWarning()
+			events = append(events, by.jobEvent(open, canceled))
 		}
 	}
 	return events, numbered(next.key, stay), nil
@@ -79,7 +88,7 @@ func (by By) freeKey(state *projection.State, next keyed) (events []eventlog.Eve
 
 // mergedBefore returns the item that has stood for a request with the same id and key, or nil. It may have ended since.
 func (k keyed) mergedBefore(state *projection.State) *projection.Job {
-	if k.key == "" || k.again == eventlog.AgainReplace { // such a request is never merged, so it is a different one
+	if k.key == "" || k.again.Replaces() { // such a request is never merged, so it is a different one
 		return nil
 	}
 
@@ -91,14 +100,17 @@ func (k keyed) mergedBefore(state *projection.State) *projection.Job {
 }
 
 // taken is the error if an open job has the key, and stays.
-func (k keyed) taken(open *projection.Job) error {
+func (k keyed) taken(open *projection.Job, clash *collision) error {
 	if (open.Kind == projection.KindItem) != strings.HasPrefix(k.id, eventlog.PrefixItem) {
+		if clash != nil {
+			return clash.refusal(k.key)
+		}
 		return api.Errorf(api.AlreadyExists, "key", `%s has the key %s: items and runs share keys, so choose another one, or set again to "replace"`, open.ID, show(k.key))
 	}
 	if differs := k.differs(open); k.again != eventlog.AgainKeep && len(differs) > 0 {
 		return api.Errorf(api.AlreadyExists, "key", `%s has the key %s and another %s: set again to "replace" or "keep", or choose another key`, open.ID, show(k.key), strings.Join(differs, ", "))
 	}
-	return &ExistingError{ID: open.ID}
+	return &ExistingError{ID: open.ID, Warning: clash.keptWarning()}
 }
 
 // numbered returns the key, or if that is taken the first free one with a number.

@@ -25,13 +25,19 @@ func inheritCaller(state *projection.State, rerun *eventlog.RunCreated) {
 	}
 }
 
-// keyOfRerun returns the key that a rerun gets, which is free. With one_at_a_time, that key puts it at the end of the queue.
+// rerunFollows says that the rerun of a job, which may be nil, waits for the other jobs of its key.
+func rerunFollows(state *projection.State, of *projection.Job) bool {
+	return of != nil && of.Live.Key != "" && (of.Follows || state.HasFollower(projection.FamilyOf(of.Live.Key)))
+}
+
+// keyOfRerun returns the key that a rerun gets, which is free. With one_at_a_time or Follows, that key puts it at the end of
+// the queue.
 func keyOfRerun(state *projection.State, rerun *eventlog.RunCreated) (string, error) {
 	key := projection.FamilyOf(cmp.Or(rerun.Key, rerun.FirstKey))
 	top := cmp.Or(rerun.CallerKey, &eventlog.RuleKey{Key: key, Rule: string(rerun.Rule)})
 
 	open := state.KeyedJobs(top.Key)
-	if state.JoinsQueue(top.Key, top.Rule) {
+	if rerun.Follows || state.JoinsQueue(top.Key, top.Rule) {
 		return numbered(top.Key, open), checkRoom(roomForReruns(open))
 	}
 
@@ -67,7 +73,7 @@ func (r RerunRoom) Reserve(state *projection.State, of *projection.Job) error {
 	top := state.TopKey(of)
 	room, known := r[top.Key]
 	if !known {
-		if !state.JoinsQueue(top.Key, top.Rule) {
+		if !state.JoinsQueue(top.Key, top.Rule) && !rerunFollows(state, of) {
 			return nil
 		}
 		room = roomForReruns(state.KeyedJobs(top.Key))

@@ -262,9 +262,17 @@ func (m *ruleMatch) makeItem(r *projection.Rule) error {
 	open := m.open(key)
 	waits := func(job projection.KeyedJob) bool { return job.Item && !job.Begun }
 	if n := slices.IndexFunc(open, waits); n >= 0 && r.Again == eventlog.AgainKeep {
-		m.countIn(r, m.state.Job(open[n].ID))
-		return nil
+		return m.countIn(r, m.state.Job(open[n].ID))
 	}
+
+	var clash *collision
+	if replacesItems(r) {
+		clash = m.collisionAmong(r, open)
+	}
+	if clash.crossesProjects() {
+		return clash.refusal(key)
+	}
+
 	item, id := &eventlog.ItemCreated{Name: r.Name}, derivedID(eventlog.PrefixItem, m.by.Now, m.id, r.ID)
 	if item.Data, err = m.dataOf(r); err != nil {
 		return err
@@ -291,13 +299,35 @@ func (m *ruleMatch) makeItem(r *projection.Rule) error {
 				item.Merged = mergeOrigins(replaced.Merged, item.Merged)
 			}
 		}
-		m.cancel(r, key, eventlog.DidReplace, reasonReplacedBy+id)
+		m.cancel(r, key, eventlog.DidReplace, clash.cancelReason(id))
 		open = m.open(key)
 	}
 	item.Key, item.RunDateTime = numbered(key, open), m.due(r, key, open)
 	m.events = append(m.events, m.by.event(eventlog.EntityItem, id, 1, item))
-	m.effects = append(m.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidCreate, Key: item.Key, Item: id, Due: item.RunDateTime})
+	m.effects = append(m.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidCreate, Key: item.Key, Item: id, Due: item.RunDateTime, Warning: clash.replacedWarning()})
 	return nil
+}
+
+// collisionWith returns nil for the rule's own jobs, which may be from before a change of its function.
+func (m *ruleMatch) collisionWith(r *projection.Rule, rule, job string) *collision {
+	if rule == r.ID {
+		return nil
+	}
+	return collisionOf(m.state, m.state.Job(job), r.Target())
+}
+
+// collisionAmong returns the gravest collision with the jobs that a rule would replace, or nil.
+func (m *ruleMatch) collisionAmong(r *projection.Rule, open []projection.KeyedJob) (gravest *collision) {
+	for _, job := range open {
+		if m.isNewer(job) {
+			continue
+		}
+
+		if clash := m.collisionWith(r, job.Rule, job.ID); gravest == nil || clash.crossesProjects() {
+			gravest = clash
+		}
+	}
+	return gravest
 }
 
 // keyOf returns the key for the message. A rule that needs one and has none uses its id.
@@ -320,7 +350,12 @@ func (m *ruleMatch) keyOf(r *projection.Rule) (key string, err error) {
 }
 
 // countIn counts the message in an item that waits.
-func (m *ruleMatch) countIn(r *projection.Rule, job *projection.Job) {
+func (m *ruleMatch) countIn(r *projection.Rule, job *projection.Job) error {
+	clash := m.collisionWith(r, job.Rule, job.ID)
+	if clash.crossesProjects() {
+		return clash.refusal(job.Key)
+	}
+
 	item := waitingItemOf(job)
 	item.Count = max(item.Count, 1) + 1
 	item.LedBy = union(item.LedBy, union(m.ledBy, r.ID)...)
@@ -328,7 +363,8 @@ func (m *ruleMatch) countIn(r *projection.Rule, job *projection.Job) {
 
 	changed, _ := eventlog.Changes(new(waitingItemOf(job)), &item) // numbers, ids and stored names can be written
 	m.events = append(m.events, m.by.jobEvent(job, changed))
-	m.effects = append(m.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidKeep, Key: job.Key, Item: job.ID, Due: job.RunDateTime})
+	m.effects = append(m.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidKeep, Key: job.Key, Item: job.ID, Due: job.RunDateTime, Warning: clash.keptWarning()})
+	return nil
 }
 
 // due is when a new item is due. open are the other jobs of its key.

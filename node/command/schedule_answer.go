@@ -80,5 +80,6 @@ func (c ScheduleItem) storeAnswer(state *projection.State, job *projection.Job, 
 		}
 	}
 
-	return []eventlog.Event{BySystem(c.Now).jobEvent(job, &eventlog.ScheduleAnswered{RunAttempt: attemptOf(job), Answer: answer})}, nil
+	answered := &eventlog.ScheduleAnswered{RunAttempt: attemptOf(job), Answer: answer, Warning: KeyWarning(nil, outcome)}
+	return []eventlog.Event{BySystem(c.Now).jobEvent(job, answered)}, nil
 }

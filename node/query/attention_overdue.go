@@ -22,8 +22,8 @@ const (
 
 // class is what the index rows of some overdue runs have in common.
 type class struct {
-	target, rule, pool    string
-	keyed, steps, snoozed bool
+	target, rule, pool             string
+	keyed, follows, steps, snoozed bool
 }
 
 // sample stands for consecutive overdue runs of one class.
@@ -83,7 +83,7 @@ func (s *sampler) add(c class, id string, since eventlog.Time) {
 
 	if of.newest == nil || s.isFull(of) {
 		// Runs with steps keep their version, and so their packages.
-		of.newest = &sample{first: id, since: since, keyed: c.keyed, mixed: c.steps || c.snoozed || s.grouped[c.target] || c.keyed && s.queues}
+		of.newest = &sample{first: id, since: since, keyed: c.keyed, mixed: c.steps || c.snoozed || s.grouped[c.target] || c.keyed && (c.follows || s.queues)}
 		s.samples = append(s.samples, of.newest)
 	}
 
@@ -152,7 +152,7 @@ func (s *survey) sampleOverdue(v *snapshot, runs *sampler) {
 		if v.isLate() {
 			return
 		}
-		runs.add(class{target: of.Target, rule: of.Rule, pool: of.Pool, keyed: of.Keyed, steps: of.Steps}, due.ID, due.Time)
+		runs.add(class{target: of.Target, rule: of.Rule, pool: of.Pool, keyed: of.Keyed, follows: of.Follows, steps: of.Steps}, due.ID, due.Time)
 	}
 }
 

@@ -33,7 +33,7 @@ func (p *present) reasonOfClass(c projection.QueueClass) api.HeldReason {
 
 	switch { // in the order of heldDue
 	case held.Reason == api.HeldRestored, held.Reason == api.HeldFunctionPaused, p.state.WaitsForRule(like):
-	case c.Keyed && p.state.HasKeyQueues():
+	case c.Keyed && (c.Follows || p.state.HasKeyQueues()):
 		return ""
 	case held.Reason == api.HeldDrained, f != nil && !p.live.For(f).Serves(poolOf(like, f)):
 	case c.Irregular, l != nil && l.GroupBy != "" && p.state.Gate(l.ID, nil, p.now).Paused == 0:

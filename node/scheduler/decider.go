@@ -25,6 +25,8 @@ type decider struct {
 	keeper   *intake.Keeper
 	// executors is executors.byName, which the dispatcher writes. The first send of a task needs their definitions.
 	executors map[string]*executor
+	// collisions has the time at which the loop last logged each warning about a key.
+	collisions map[string]time.Time
 
 	// mu guards all fields below, and what they have. The loop writes, readers share.
 	mu           sync.RWMutex
@@ -118,14 +120,16 @@ func (d *decider) result(c command.Command) Result {
 	}
 
 	events, err := d.runCommand(c)
+	warning := command.KeyWarning(events, err)
 	if err != nil {
 		d.stats.Refusals.Add(1)
-		return Result{Err: d.retryableRefusal(c, err)}
+		d.logCollision(warning)
+		return Result{Err: d.retryableRefusal(c, err), Warning: warning}
 	}
 	if err := d.apply(events); err != nil || len(events) == 0 {
 		return Result{Err: err}
 	}
-	return Result{Events: len(events), First: &events[0]}
+	return Result{Events: len(events), First: &events[0], Warning: warning}
 }
 
 // gather adds the events of one command to the open commit, all or none, and applies
@@ -218,6 +222,8 @@ func (d *decider) encode(c *commit, events []eventlog.Event) (encoded []eventlog
 
 // add puts events at the end of a commit, and applies them to the state.
 func (d *decider) add(c *commit, events []eventlog.Event, encoded []eventlog.Encoded) {
+	d.logCollision(command.KeyWarning(events, nil))
+
 	for n := range events {
 		e := &events[n]
 		c.add(e, encoded[n], d.state.SeqOf(e))

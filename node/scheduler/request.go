@@ -58,6 +58,8 @@ type Result struct {
 	// Events follow from the command. A command that changes nothing has none.
 	Events int
 	First  *eventlog.Event // of them, without its Prev; read-only
+	// Warning is that of command.KeyWarning.
+	Warning string
 }
 
 // Stores says whether the request has stored something.

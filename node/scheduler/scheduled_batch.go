@@ -45,6 +45,7 @@ func (q *questions) answerMany(ctx context.Context, executor string, ask wire.Ca
 			return true
 		}
 
+		result.Warning = decided.Warning
 		results = append(results, result)
 		created += min(decided.Events, 1)
 		return false

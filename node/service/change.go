@@ -105,9 +105,11 @@ func (ch *changer) change(ctx context.Context, r *request, c command.Command) (a
 
 		ch.signatures.noteMissingData(v.rec, v.target)
 		ch.noteDelivery(v.rec)
-		return rec, nil
+		return withWarning(rec, keyWarningIn(past)), nil
 	}
-	return ch.outcome(ctx, c, v, answer.Results[0].Err)
+
+	rec, err := ch.outcome(ctx, c, v, answer.Results[0].Err)
+	return withWarning(rec, answer.Results[0].Warning), err
 }
 
 // outcome answers with the record of a command. A create of an existing id succeeds if the record has the same
@@ -181,11 +183,14 @@ func (ch *changer) newRunID(trigger string) string {
 // gets the run that it created before.
 func (ch *changer) startRun(ctx context.Context, r *request, c command.Command, run string) (any, error) {
 	answer, past, err := ch.do(ctx, r, nil, c)
+	warning := keyWarningIn(past)
 	if err == nil && len(past) == 0 {
 		err = answer.Results[0].Err
+		warning = answer.Results[0].Warning
 	}
 	if existing, ok := errors.AsType[*command.ExistingError](err); ok {
-		return ch.reader.Run(ctx, r.caller(), existing.ID)
+		kept, err := ch.reader.Run(ctx, r.caller(), existing.ID)
+		return withWarning(kept, warning), err
 	}
 	if err != nil {
 		return nil, err
@@ -198,7 +203,9 @@ func (ch *changer) startRun(ctx context.Context, r *request, c command.Command, 
 			return nil, idReused(past[0])
 		}
 	}
-	return ch.reader.Run(ctx, r.caller(), run)
+
+	started, err := ch.reader.Run(ctx, r.caller(), run)
+	return withWarning(started, warning), err
 }
 
 func runMadeBy(past []pastEvent) string {

@@ -1,10 +1,12 @@
 package service
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 )
 
 // byKey lets callers give a key where a verb takes an id. Like byName, it changes a copy of the request.
@@ -35,4 +37,23 @@ func (ch *changer) byKey(operation api.Operation, do verb) verb {
 		}
 		return do(ctx, r.withID(id, "key"))
 	}
+}
+
+// withWarning gives the result of command.KeyWarning to a response, if that is an item or a run.
+func withWarning(response any, warning string) any {
+	if item, _ := response.(*api.Item); item != nil {
+		item.Warning = warning
+	}
+	if run, _ := response.(*api.Run); run != nil {
+		run.Warning = warning
+	}
+	return response
+}
+
+// keyWarningIn is command.KeyWarning for a repeated request.
+func keyWarningIn(past []pastEvent) (warning string) {
+	for _, p := range past {
+		warning = cmp.Or(warning, command.KeyWarning([]eventlog.Event{p.event}, nil))
+	}
+	return warning
 }

@@ -212,7 +212,7 @@ func (m *many) settle(ctx context.Context, place int, c command.Command, outcome
 		m.refuse(place, m.r.callerError(err))
 		return
 	}
-	m.results[place] = rec
+	m.results[place] = withWarning(rec, outcome.Warning)
 }
 
 // addPast notes what a repeated request created, by the places that the events
@@ -222,6 +222,8 @@ func (m *many) addPast(ctx context.Context, answer scheduler.Answer) error {
 	if err != nil {
 		return err
 	}
+
+	warnings := map[int]string{} // by place; the cancel of a replaced item has it, and precedes the new item
 	for _, d := range past {
 		place := d.event.CauseIndex
 		if place < 0 || place >= len(m.results) {
@@ -235,7 +237,9 @@ func (m *many) addPast(ctx context.Context, answer scheduler.Answer) error {
 		if isMerge(&d.event) && m.results[place] == nil {
 			m.existing = append(m.existing, place)
 		}
-		m.results[place] = rec
+
+		warnings[place] = cmp.Or(warnings[place], keyWarningIn([]pastEvent{d}))
+		m.results[place] = withWarning(rec, warnings[place])
 	}
 	return nil
 }

@@ -73,26 +73,31 @@ func (s *Service) untilEnd(wait time.Duration, do verb) verb {
 		get, _ := json.Marshal(api.ItemGet{GetEnded: api.GetEnded{Get: api.Get{ID: id}}, Decrypt: r.body.Kind("decrypt") == jsontext.KindTrue}) // strings only
 		show.body = command.ReadBody(get)
 		ended, err := s.verbs[show.verb](ctx, &show)
+		first := remarksOf(answer)
 		if run, ok := ended.(*api.Run); ok && err == nil {
-			run.Note = noteOf(answer)
+			run.Note = first.Note
 		}
-		return ended, r.callerError(err)
+		return withWarning(ended, first.Warning), r.callerError(err)
 	}
 }
 
-// noteOf returns the note of a run, which may be the JSON of another node.
-func noteOf(answer any) string {
-	var run struct {
-		Note string `json:"note"`
-	}
+// remarks are what only the first response about a job has.
+type remarks struct {
+	Note    string `json:"note"`
+	Warning string `json:"warning"`
+}
 
+// remarksOf takes an item or a run, which may be the JSON of another node.
+func remarksOf(answer any) (found remarks) {
 	switch answer := answer.(type) {
+	case *api.Item:
+		return remarks{answer.Note, answer.Warning}
 	case *api.Run:
-		return answer.Note
+		return remarks{answer.Note, answer.Warning}
 	case jsontext.Value:
-		_ = json.Unmarshal(answer, &run) // idOf has read it
+		_ = json.Unmarshal(answer, &found) // idOf has read it
 	}
-	return run.Note
+	return found
 }
 
 // waitsForRun reports whether the field wait of an operation is that of untilEnd. Other handlers wait by themselves.

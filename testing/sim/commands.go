@@ -81,6 +81,9 @@ func (c *client) createItem() {
 	priority := rng.number(3)
 	in.Priority = &priority
 	if key, again := c.key(); key != "" {
+		if again == "replace" && rng.oneIn(2) { // only items take it
+			again = "follow"
+		}
 		in.Key, in.Again = &key, &again
 	}
 	id, ok := c.ask(command{verb: "item.create", entity: "item", in: in, keyed: in.Key != nil})

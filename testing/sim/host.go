@@ -240,7 +240,7 @@ func (r *runtime) next(ctx context.Context, spec *wire.RunSpec, do exec.Callback
 		After: fmt.Sprintf("%dms", after), Try: 1,
 	}
 	if rng.oneIn(4) {
-		item.Key, item.Again = drawKey(rng), "replace"
+		item.Key, item.Again = drawKey(rng), pick(rng, []string{"replace", "follow"})
 	}
 	if after%3 == 0 {
 		return enqueue(ctx, spec, do, item)

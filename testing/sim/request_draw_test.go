@@ -126,6 +126,10 @@ func (d *drawer) item() body {
 		delete(in, "run_date_time")
 		in["after"] = pick(d.random, []string{"0s", "1m", "1d"})
 	}
+	if d.random.oneIn(6) {
+		in["key"], in["again"] = drawKey(d.random), "follow"
+		return in
+	}
 	return d.keyed(in)
 }
 

@@ -64,9 +64,9 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.GroupUse]():    "running waiting held",
 		reflect.TypeFor[api.Held]():        "reason limit until behind",
 
-		reflect.TypeFor[api.Item](): job + `title task_aliases data_from batch status run_date_time time_zone priority retry scheduled_by rule count led_by trace run waiting
+		reflect.TypeFor[api.Item](): job + `title warning task_aliases data_from batch status run_date_time time_zone priority retry scheduled_by rule count led_by trace run waiting
 			started_date finished_date canceled_by start_within pool timeout held progress cold_start omitted successor first_run latest_rerun`,
-		reflect.TypeFor[api.Run](): job + `title task_aliases data_from source scheduled_for status attempt priority pool manual backfill function_version retry_of try draft rule called_by trace
+		reflect.TypeFor[api.Run](): job + `title warning task_aliases data_from source scheduled_for status attempt priority pool manual backfill function_version retry_of try draft rule called_by trace
 			called waiting has_steps file_count executor started_date finished_date lateness_ms retry_at canceled_by sandbox stopped held progress cold_start history_since
 			handled_by handles omitted successor outcome first_run rerun_warning chord latest_rerun resolved_by resolved_date`,
 		reflect.TypeFor[api.WorkOutcome]():     "status run",

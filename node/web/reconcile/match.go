@@ -61,7 +61,7 @@ func newMatcher(c *client.Client, now eventlog.Time, in sheet.Import, f *sheet.F
 		case replacedKeys[key]:
 			row.State = Superseded
 		default:
-			replacedKeys[key] = row.content.Again == eventlog.AgainReplace
+			replacedKeys[key] = row.content.Again.Replaces()
 		}
 	}
 	return m

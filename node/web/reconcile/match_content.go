@@ -116,7 +116,7 @@ func (m *matcher) findByKey(rows []*Row, neighbours []*api.Item) {
 
 	for _, row := range rows {
 		again := row.content.Again
-		replaces := again == eventlog.AgainReplace || again == "" && (!m.in.Exact || m.in.List != "")
+		replaces := again.Replaces() || again == "" && (!m.in.Exact || m.in.List != "")
 
 		if !row.needsItem() || row.content.Key == "" || !replaces {
 			continue

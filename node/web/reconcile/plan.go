@@ -197,9 +197,9 @@ func (m *matcher) mayBePruned(row *Row) bool {
 	return row.Identity != "" && row.content.due != 0 && row.content.due < m.historySince && !isFirstImport
 }
 
-// replacesWholly reports whether the row asks for again = replace as the API has it, which keeps nothing of the old item.
+// replacesWholly reports whether the row asks for again = replace or follow as the API has it, which keeps nothing of the old item.
 func (r *Row) replacesWholly() bool {
-	return r.Identity == "" && r.content.Again == eventlog.AgainReplace
+	return r.Identity == "" && r.content.Again.Replaces()
 }
 
 func (m *matcher) noteDoubts(choices Choices) {

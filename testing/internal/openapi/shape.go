@@ -102,7 +102,9 @@ func (c *components) fieldShape(f field, d direction) *schema {
 		return enumOf(api.Completed, api.Failed, api.Skipped, api.Waiting, api.Canceled)
 	case "AuditVerdict.status":
 		return enumOf(api.VerifyRunning, api.VerifyClean, api.VerifyBroken)
-	case "ItemInput.again", "Call.again":
+	case "ItemInput.again":
+		return enumOf(eventlog.AgainRefuse, eventlog.AgainKeep, eventlog.AgainReplace, eventlog.AgainFollow)
+	case "Call.again":
 		return enumOf(eventlog.AgainRefuse, eventlog.AgainKeep, eventlog.AgainReplace)
 	case "RuleInput.again", "RuleSpec.again":
 		return enumOf(eventlog.AgainReplace, eventlog.AgainKeep, eventlog.AgainAdd)

@@ -72,7 +72,7 @@ func createItem(n crud.Entity[api.Item]) cmdkit.Command {
 	flags := n.Form.CreateFlags(
 		// An empty key would let a repetition create a second item.
 		n.Form.Into("key", bind.StringFlag("key", "an idempotency `KEY`, such as lead/42/follow-up: only one unfinished item or run can have it").NotEmpty(), crud.Text),
-		n.Form.Into("again", bind.StringFlag("again", crud.AgainHelp), crud.Text),
+		n.Form.Into("again", bind.StringFlag("again", crud.AgainHelp("refuse, keep, replace, or follow, which waits for a running one")), crud.Text),
 	)
 
 	return cmdkit.Command{

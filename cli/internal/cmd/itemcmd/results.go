@@ -144,6 +144,9 @@ func errorOf(r reconcile.Result) *api.Error {
 }
 
 func (s *itemResults) countWarning(r reconcile.Result) {
+	if r.Record.Warning != "" {
+		s.term.Note("%s: warning: %s", s.file.place(r.Row.Row), render.Printable(r.Record.Warning))
+	}
 	if r.Record.Note == "" {
 		return
 	}

@@ -29,7 +29,7 @@ func (o *sheetOptions) flags() bind.Flags {
 		bind.Strings(&o.values, "set", "`FIELD=VALUE` for all rows, in which {{ COLUMN }} stands for a cell; repeatable").NoFilter(),
 		bind.String(&o.name, "name", "the `NAME` of the items, as with --set (default: a column Name, else that of the function)").NoFilter(),
 		bind.String(&o.key, "key", "the `PATTERN` of their idempotency keys, such as 'visit/{{ ID }}'").NoFilter(),
-		bind.String(&o.again, "again", "what happens if a key is taken: the `POLICY` replace, keep or refuse (default: replace with flags for columns, else refuse)").NoFilter(),
+		bind.String(&o.again, "again", "what happens if a key is taken: the `POLICY` replace, follow, keep or refuse (default: replace with flags for columns, else refuse)").NoFilter(),
 		bind.String(&o.in.Offset, "offset", "move each due time by an `OFFSET`, such as '2h before' or '1 day before at 18:00'").NoFilter(),
 		bind.String(&o.in.DateOrder, "date-order", "the `ORDER` of dates such as 1/5/2099: dmy or mdy (default: as other dates of the column show)").NoFilter(),
 		bind.String(&o.in.DecimalMark, "decimal-mark", "the `MARK` in numbers such as 1.200: point or comma (default: as other numbers of the column show)").NoFilter(),

@@ -51,6 +51,8 @@ func printEffects(s *cmdkit.Session, sent api.Sent) error {
 		s.Term.Note("the rule %q was paused, and dropped the message", cmp.Or(sent.Names[rule], rule))
 	}
 
+	warnOfEffects(s, sent)
+
 	columns := []render.Column[eventlog.Effect]{
 		{Head: "DID", Cell: func(e eventlog.Effect) string { return string(e.Did) }},
 		{Head: "ITEM", Cell: func(e eventlog.Effect) string { return e.Item }},
@@ -60,6 +62,12 @@ func printEffects(s *cmdkit.Session, sent api.Sent) error {
 		{Head: "NOTE", Cell: explainEffect},
 	}
 	return s.Term.Print(render.Table(columns, slices.Concat(sent.Canceled, sent.Created, sent.Other), true))
+}
+
+func warnOfEffects(s *cmdkit.Session, sent api.Sent) {
+	for _, e := range slices.Concat(sent.Created, sent.Other) {
+		cmdkit.Warn(s, e.Warning)
+	}
 }
 
 // explainEffect explains the effects whose word is not enough.

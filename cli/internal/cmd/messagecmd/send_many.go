@@ -151,6 +151,8 @@ func printSent(s *cmdkit.Session, file *input.Batch, all api.SentMany, failure e
 			unmatched++
 		}
 
+		warnOfEffects(s, sent)
+
 		created += len(sent.Created)
 		canceled += len(sent.Canceled)
 		for _, e := range sent.Other {

@@ -24,6 +24,6 @@ func CallFlags(call *api.Call) bind.Flags {
 	return bind.Flags{
 		bind.RunData(&call.Data),
 		bind.String(&call.Key, "key", "an idempotency `KEY` for the run: only one unfinished item or run can have it").NotEmpty(),
-		bind.String(&call.Again, "again", crud.AgainHelp),
+		bind.String(&call.Again, "again", crud.AgainHelp("refuse, keep or replace")),
 	}
 }

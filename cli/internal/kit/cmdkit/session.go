@@ -72,3 +72,10 @@ func NoteWarnings(s *Session, note string) {
 		s.Term.Note("%s", WithRerunFlags(warning))
 	}
 }
+
+// Warn prints the warning of a response, unless that is "".
+func Warn(s *Session, warning string) {
+	if warning != "" {
+		s.Term.Note("warning: %s", render.Printable(warning))
+	}
+}

@@ -152,13 +152,17 @@ func (n Entity[R]) printRow(ctx context.Context, s *cmdkit.Session, raw jsontext
 
 // PrintOrAwait prints a new item or run, or waits for its end if the options say so.
 func (n Entity[R]) PrintOrAwait(ctx context.Context, s *cmdkit.Session, raw jsontext.Value, wait runwait.Options) error {
-	if wait.Timeout() == 0 {
-		return n.printRow(ctx, s, raw)
-	}
-
-	record, err := render.Decode[api.Meta](raw)
+	record, err := render.Decode[struct {
+		ID      string `json:"id"`
+		Warning string `json:"warning"`
+	}](raw)
 	if err != nil {
 		return err
+	}
+
+	cmdkit.Warn(s, record.Warning)
+	if wait.Timeout() == 0 {
+		return n.printRow(ctx, s, raw)
 	}
 	return wait.Await(ctx, s, n.Name, record.ID)
 }

@@ -9,8 +9,10 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-// AgainHelp is the help of --again, which goes with the key of a new item or run.
-const AgainHelp = "`WHAT` to do if an unfinished item or run has the key: refuse, keep or replace (default: refuse, unless it has the same content)"
+// AgainHelp is the help of --again, which goes with the key of a new item or run. choices are its values.
+func AgainHelp(choices string) string {
+	return "`WHAT` to do if an unfinished item or run has the key: " + choices + " (default: refuse, unless it has the same content)"
+}
 
 // Selector names one record: by the argument of the command, or an item or a run by --key.
 type Selector struct {

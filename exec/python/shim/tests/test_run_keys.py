@@ -1,10 +1,12 @@
+import io
 import unittest
 import uuid
+from contextlib import redirect_stderr
 from typing import Any
 
 import valstorm
 from valstorm import run
-from valstorm.client import Client
+from valstorm.client import BelfryError, Client
 from valstorm.testing import inline, play
 
 
@@ -25,6 +27,7 @@ class OwnKey(unittest.TestCase):
             ("enqueue", "own", "refuse", ["Failed"]),
             ("enqueue", "own", "replace", ["Failed"]),
             ("enqueue", "own", "keep", ["Completed"]),
+            ("enqueue", "own", "follow", ["Completed", "Queued"]),
             ("enqueue", "new", None, ["Completed", "Queued"]),
             ("schedule", "own", None, ["Completed", "Queued"]),
         ):
@@ -33,6 +36,21 @@ class OwnKey(unittest.TestCase):
                     poll.using(key="own").enqueue(method, key, again)
 
                 self.assertEqual([job.status for job in tasks.jobs], statuses)
+
+    def test_follow_replaces_a_job_that_has_not_begun(self) -> None:
+        with inline(eager=False) as tasks:
+            for _ in range(2):
+                work_id.using(key="k", again="follow").enqueue()
+
+        self.assertEqual([job.status for job in tasks.jobs], ["Canceled", "Queued"])
+
+    def test_the_key_of_another_task_is_refused_or_gives_a_warning(self) -> None:
+        with inline(eager=False), redirect_stderr(io.StringIO()) as printed:
+            poll.using(key="k").enqueue("enqueue", "new", None)
+            self.assertRaises(BelfryError, work_id.using(key="k", again="follow").enqueue)
+            work_id.using(key="k", again="keep").enqueue()
+
+        self.assertRegex(printed.getvalue(), "poll.*work_id")
 
     def test_a_uuid_counts_as_its_text(self) -> None:
         key = uuid.UUID(int=1)

@@ -30,6 +30,7 @@ class ScheduleEntry(Entry):
             return None
 
         results: list[Record] = answer["response"]["body"]["results"]
+        _host.warn_of(*results)
         return results
 
     def send_alone(self) -> Record:

@@ -607,7 +607,7 @@ export interface Item extends Meta {
   status: Status
   /** a description for people, at most 10,000 characters */
   description: string
-  /** the due time; an item whose time has passed is due at once. Give this or `after` */
+  /** the due time; an item whose time has passed is due at once. Give this or `after`. Without both, `item.create` makes the item due now */
   run_date_time: string
   /** the function to run; give this or `automation` */
   function?: Ref
@@ -677,6 +677,8 @@ export interface Item extends Meta {
   batch?: string
   /** names the required parameters that `data` is missing; only in the response to a change */
   note?: string
+  /** names both functions if a job of another function had the key; only in the response to a create */
+  warning?: string
   /** the fields that a list with `brief` has left out or shortened */
   omitted?: string[]
   /** the beginning of the result's JSON, if `omitted` names `result` */
@@ -1400,6 +1402,8 @@ export interface Run extends Meta {
   file_count?: number
   /** what a rerun does again, one sentence to a line; only in the response to `run.retry` */
   note?: string
+  /** names both functions if a job of another function had the key; only in the response to `function.run` or `automation.run` */
+  warning?: string
   /** `rule`, `message` or `code`, if one of these has given it its data, as in `run.data_from`; only in lists */
   data_from?: string
   choices?: unknown[]

@@ -59,7 +59,7 @@ class Task(Generic[P, R, T]):
 
     def using(
         self, *, after: str | float | timedelta | None = None, at: datetime | str | None = None,
-        key: str | None = None, again: Literal["refuse", "keep", "replace"] | None = None,
+        key: str | None = None, again: Literal["refuse", "keep", "replace", "follow"] | None = None,
         priority: int | None = None, user: str | None = None, request_id: str | None = None, name: str | None = None,
         pool: str | None = None, timeout: str | float | timedelta | None = None, retry: Mapping[str, Any] | None = None,
         start_within: str | float | timedelta | None = None, time_zone: str | None = None,

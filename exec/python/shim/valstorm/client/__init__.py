@@ -129,7 +129,8 @@ class Client(_Client, Entities):
         - `at`: a time. A string without an offset is in UTC, and a datetime needs a `tzinfo` unless the process is in
           UTC. Without `after` and `at`, the item is due now.
         - `key`: an idempotency key for the item.
-        - `again`: "refuse", "keep" or "replace", if an unfinished item has that key.
+        - `again`: "refuse", "keep" or "replace", if an unfinished item has that key. "follow" replaces it too, but runs
+          after it if it has begun.
         - `user`: the id of the user as whom the function runs.
         - `priority`: among the items that are due, higher numbers run first.
         - `request_id`: the id from an error with `may_be_stored`, so that your retry stores no second item.

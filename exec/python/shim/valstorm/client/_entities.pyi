@@ -705,7 +705,7 @@ class ItemOperations:
         time_zone: _String | None = ...,
         after: _String | None = ...,
         key: _String | None = ...,
-        again: Literal["refuse", "keep", "replace"] | _String | None = ...,
+        again: Literal["refuse", "keep", "replace", "follow"] | _String | None = ...,
         status: Literal["Queued", "Processing", "Completed", "Failed", "Canceled"] | _String | None = ...,
         function: _String | RefByID | _Object | None = ...,
         automation: _String | RefByID | _Object | None = ...,
@@ -724,13 +724,13 @@ class ItemOperations:
 
         Args:
             id: the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits
-            name: a name of at most 200 characters; it need not be unique
+            name: a name of at most 200 characters; it need not be unique. In `item.create`, it defaults to the name of the function
             description: a description for people, at most 10,000 characters
-            run_date_time: the due time; an item whose time has passed is due at once. Give this or `after`
+            run_date_time: the due time; an item whose time has passed is due at once. Give this or `after`. Without both, `item.create` makes the item due now
             time_zone: the zone that its run sees as `run.time_zone`; absent for UTC. In a request, also the zone of a `run_date_time` without an offset
             after: a duration from now, in place of `run_date_time`
             key: the idempotency key, at most 500 characters: no other unfinished item or run has it. It never changes
-            again: what a create does while an unfinished item or run has its `key`: refuse it, keep the old one, or replace it
+            again: what a create does while an unfinished item or run has its `key`: refuse it, keep the old one, replace it, or follow it if it has begun
             status: the state of the item. In an update, `Canceled` cancels it
             function: the function to run; give this or `automation`
             automation: the automation to run, in place of `function`
@@ -975,9 +975,9 @@ class ItemOperations:
         Args:
             id: the id or the name of the item
             if_revision: the request is a `conflict` if the record has changed since this revision
-            name: a name of at most 200 characters; it need not be unique
+            name: a name of at most 200 characters; it need not be unique. In `item.create`, it defaults to the name of the function
             description: a description for people, at most 10,000 characters
-            run_date_time: the due time; an item whose time has passed is due at once. Give this or `after`
+            run_date_time: the due time; an item whose time has passed is due at once. Give this or `after`. Without both, `item.create` makes the item due now
             time_zone: the zone that its run sees as `run.time_zone`; absent for UTC. In a request, also the zone of a `run_date_time` without an offset
             after: a duration from now, in place of `run_date_time`
             key: the idempotency key, at most 500 characters: no other unfinished item or run has it. It never changes
@@ -4260,7 +4260,7 @@ class AsyncItemOperations:
         time_zone: _String | None = ...,
         after: _String | None = ...,
         key: _String | None = ...,
-        again: Literal["refuse", "keep", "replace"] | _String | None = ...,
+        again: Literal["refuse", "keep", "replace", "follow"] | _String | None = ...,
         status: Literal["Queued", "Processing", "Completed", "Failed", "Canceled"] | _String | None = ...,
         function: _String | RefByID | _Object | None = ...,
         automation: _String | RefByID | _Object | None = ...,
@@ -4279,13 +4279,13 @@ class AsyncItemOperations:
 
         Args:
             id: the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits
-            name: a name of at most 200 characters; it need not be unique
+            name: a name of at most 200 characters; it need not be unique. In `item.create`, it defaults to the name of the function
             description: a description for people, at most 10,000 characters
-            run_date_time: the due time; an item whose time has passed is due at once. Give this or `after`
+            run_date_time: the due time; an item whose time has passed is due at once. Give this or `after`. Without both, `item.create` makes the item due now
             time_zone: the zone that its run sees as `run.time_zone`; absent for UTC. In a request, also the zone of a `run_date_time` without an offset
             after: a duration from now, in place of `run_date_time`
             key: the idempotency key, at most 500 characters: no other unfinished item or run has it. It never changes
-            again: what a create does while an unfinished item or run has its `key`: refuse it, keep the old one, or replace it
+            again: what a create does while an unfinished item or run has its `key`: refuse it, keep the old one, replace it, or follow it if it has begun
             status: the state of the item. In an update, `Canceled` cancels it
             function: the function to run; give this or `automation`
             automation: the automation to run, in place of `function`
@@ -4530,9 +4530,9 @@ class AsyncItemOperations:
         Args:
             id: the id or the name of the item
             if_revision: the request is a `conflict` if the record has changed since this revision
-            name: a name of at most 200 characters; it need not be unique
+            name: a name of at most 200 characters; it need not be unique. In `item.create`, it defaults to the name of the function
             description: a description for people, at most 10,000 characters
-            run_date_time: the due time; an item whose time has passed is due at once. Give this or `after`
+            run_date_time: the due time; an item whose time has passed is due at once. Give this or `after`. Without both, `item.create` makes the item due now
             time_zone: the zone that its run sees as `run.time_zone`; absent for UTC. In a request, also the zone of a `run_date_time` without an offset
             after: a duration from now, in place of `run_date_time`
             key: the idempotency key, at most 500 characters: no other unfinished item or run has it. It never changes

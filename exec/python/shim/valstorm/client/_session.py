@@ -10,13 +10,14 @@ from datetime import timedelta
 from math import inf
 from time import monotonic
 
-from valstorm import _batch
+from valstorm import _batch, _host
 from valstorm._json import decode
 from valstorm.client import _executor
 from valstorm.client._error import BelfryError
 from valstorm.client._http import Connection, NotHTTP
 from valstorm.client._network import TURNS_MAX, AsyncNetwork, BlockingNetwork, Network
 from valstorm.client._operations import COUNTS, PAGES
+from valstorm.client._own_key import ENQUEUES
 from valstorm.client._request import Record, Request
 from valstorm.client._settings import REPEAT_MAX, Node, Settings, seconds
 
@@ -108,6 +109,12 @@ class Session:
                 raise BelfryError("timeout", "%s is still %s after %s s: wait again" % (id, record["status"], timeout))
 
     async def _send(self, request: Request, end: float = inf) -> Record:
+        response = await self._route(request, end)
+        if request.verb in ENQUEUES:
+            _host.warn_of(response, *response.get("results", ()))
+        return response
+
+    async def _route(self, request: Request, end: float) -> Record:
         """Chooses between the executor and HTTP for each request, since a client may be older than the run."""
         await self.flush_batch()  # the request may be about an item of the caller's batch
 

@@ -644,7 +644,7 @@ class Effect(TypedDict):
     times: NotRequired[int]
     """set if one failure stands for several events, whose items had no room in the commit"""
     warning: NotRequired[str]
-    """names the fields that a rule of release 0.7.0 has passed on with *** in place of a secret"""
+    """true if the rule has kept or replaced a job of another function. In release 0.7.0, it names the fields that a rule has passed on with *** in place of a secret"""
 
 class Erasure(TypedDict):
     """Erasure is how far an erasure has come."""
@@ -1169,7 +1169,7 @@ class Held(TypedDict):
     error: NotRequired[str]
     """says why the packages cannot be installed, which secret cannot be decrypted, or which task is missing"""
     behind: NotRequired[str]
-    """the id of the item or the run for which one_at_a_time waits. If that has ended, its calls have not"""
+    """the id of the item or the run for which one_at_a_time or again: follow waits. If that has ended, its calls have not"""
 
 class HistoryErasing(TypedDict):
     """HistoryErasing is the response of history.cut. The leader carries the erasure out by itself."""
@@ -1366,7 +1366,7 @@ class Item(TypedDict):
     id: str
     """the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits"""
     name: str
-    """a name of at most 200 characters; it need not be unique"""
+    """a name of at most 200 characters; it need not be unique. In `item.create`, it defaults to the name of the function"""
     created_date: str
     """when the record was created"""
     modified_date: str
@@ -1386,7 +1386,7 @@ class Item(TypedDict):
     description: str
     """a description for people, at most 10,000 characters"""
     run_date_time: str
-    """the due time; an item whose time has passed is due at once. Give this or `after`"""
+    """the due time; an item whose time has passed is due at once. Give this or `after`. Without both, `item.create` makes the item due now"""
     function: NotRequired[Ref]
     """the function to run; give this or `automation`"""
     data: dict[str, Any]
@@ -1459,6 +1459,8 @@ class Item(TypedDict):
     """an opaque string that the items of one `item.create_many` share; only in lists"""
     note: NotRequired[str]
     """names the required parameters that `data` is missing; only in the response to a change"""
+    warning: NotRequired[str]
+    """names both functions if a job of another function had the key; only in the response to a create"""
     omitted: NotRequired[list[str]]
     """the fields that a [list with `brief`](../api.md#leave-out-large-contents) has left out or shortened"""
     result_excerpt: NotRequired[str]
@@ -1473,19 +1475,19 @@ class ItemCreateRequest(TypedDict):
     id: NotRequired[_String | None]
     """the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits"""
     name: _String
-    """a name of at most 200 characters; it need not be unique"""
+    """a name of at most 200 characters; it need not be unique. In `item.create`, it defaults to the name of the function"""
     description: NotRequired[_String | None]
     """a description for people, at most 10,000 characters"""
     run_date_time: NotRequired[_Time | None]
-    """the due time; an item whose time has passed is due at once. Give this or `after`"""
+    """the due time; an item whose time has passed is due at once. Give this or `after`. Without both, `item.create` makes the item due now"""
     time_zone: NotRequired[_String | None]
     """the zone that its run sees as `run.time_zone`; absent for UTC. In a request, also the zone of a `run_date_time` without an offset"""
     after: NotRequired[_String | None]
     """a duration from now, in place of `run_date_time`"""
     key: NotRequired[_String | None]
     """the idempotency key, at most 500 characters: no other unfinished item or run has it. It never changes"""
-    again: NotRequired[Literal["refuse", "keep", "replace"] | _String | None]
-    """what a create does while an unfinished item or run has its `key`: refuse it, keep the old one, or replace it"""
+    again: NotRequired[Literal["refuse", "keep", "replace", "follow"] | _String | None]
+    """what a create does while an unfinished item or run has its `key`: refuse it, keep the old one, replace it, or follow it if it has begun"""
     status: NotRequired[Literal["Queued", "Processing", "Completed", "Failed", "Canceled"] | _String | None]
     """the state of the item. In an update, `Canceled` cancels it"""
     function: NotRequired[_String | RefByID | _Object | None]
@@ -1538,7 +1540,7 @@ class ItemResult(TypedDict):
     id: NotRequired[str]
     """the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits"""
     name: NotRequired[str]
-    """a name of at most 200 characters; it need not be unique"""
+    """a name of at most 200 characters; it need not be unique. In `item.create`, it defaults to the name of the function"""
     created_date: NotRequired[str]
     """when the record was created"""
     modified_date: NotRequired[str]
@@ -1558,7 +1560,7 @@ class ItemResult(TypedDict):
     description: NotRequired[str]
     """a description for people, at most 10,000 characters"""
     run_date_time: NotRequired[str]
-    """the due time; an item whose time has passed is due at once. Give this or `after`"""
+    """the due time; an item whose time has passed is due at once. Give this or `after`. Without both, `item.create` makes the item due now"""
     function: NotRequired[Ref]
     """the function to run; give this or `automation`"""
     data: NotRequired[dict[str, Any]]
@@ -1630,6 +1632,8 @@ class ItemResult(TypedDict):
     """an opaque string that the items of one `item.create_many` share; only in lists"""
     note: NotRequired[str]
     """names the required parameters that `data` is missing; only in the response to a change"""
+    warning: NotRequired[str]
+    """names both functions if a job of another function had the key; only in the response to a create"""
     omitted: NotRequired[list[str]]
     """the fields that a [list with `brief`](../api.md#leave-out-large-contents) has left out or shortened"""
     result_excerpt: NotRequired[str]
@@ -3031,6 +3035,8 @@ class Run(_RunKeywords):
     """how many files it has attached; `run.files` lists them"""
     note: NotRequired[str]
     """what a rerun does again, one sentence to a line; only in the response to `run.retry`"""
+    warning: NotRequired[str]
+    """names both functions if a job of another function had the key; only in the response to `function.run` or `automation.run`"""
     data_from: NotRequired[str]
     """`rule`, `message` or `code`, if one of these has given it its data, as in `run.data_from`; only in lists"""
     choices: NotRequired[list[Any]]
@@ -3510,7 +3516,7 @@ class TestedItem(TypedDict):
     description: str
     """a description for people, at most 10,000 characters"""
     run_date_time: str
-    """the due time; an item whose time has passed is due at once. Give this or `after`"""
+    """the due time; an item whose time has passed is due at once. Give this or `after`. Without both, `item.create` makes the item due now"""
     function: NotRequired[Ref]
     """the function to run; give this or `automation`"""
     data: dict[str, Any]

@@ -42,7 +42,7 @@ def make(fields: Record) -> Row:
     if size > ITEM_BYTES_MAX:
         raise BelfryError("too_large", "the job has %d bytes, more than %d: pass less" % (size, ITEM_BYTES_MAX), "data")
 
-    replaces = fields.get("again") == "replace"
+    replaces = fields.get("again") in ("replace", "follow")
     return Row(fields.get("id") or new_item_id(), fields["function"], fields.get("key") or None, replaces, item)
 
 
@@ -101,7 +101,8 @@ def _check_key(key: str, again: str | None) -> None:
         message = "%.60r is not a key: use up to %d visible characters, and do not end with * or with ~ and a number"
         raise BelfryError("invalid", message % (key, KEY_LENGTH_MAX), "key")
 
-    if again and again not in ("refuse", "keep", "replace"):
-        raise BelfryError("invalid", '%.40r is not a valid value: use "refuse", "keep" or "replace"' % again, "again")
+    if again and again not in ("refuse", "keep", "replace", "follow"):
+        message = '%.40r is not a valid value: use "refuse", "keep", "replace" or "follow"'
+        raise BelfryError("invalid", message % again, "again")
     if again and not key:
         raise BelfryError("invalid", "again needs a key: give one, or leave again out", "again")

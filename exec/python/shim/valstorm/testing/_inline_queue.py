@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from datetime import datetime, timezone
 from typing import Any
 
+from valstorm import _host
 from valstorm._confidential import without_names
 from valstorm._progress import Progress
 from valstorm.client._error import BelfryError
@@ -99,8 +100,14 @@ class Queue:
         if "scheduled_by" in job._fields and other.status == "Processing":  # the running job schedules its successor
             return self._store(job)
 
-        if again == "replace" and other.status == "Queued":
+        if job.task != other.task:
+            _check_collision(job, other)
+
+        if again in ("replace", "follow") and other.status == "Queued":
             self.cancel(other, "replaced")
+            return self._store(job)
+
+        if again == "follow":
             return self._store(job)
 
         if again == "keep" or again != "replace" and _is_duplicate(job, other):
@@ -113,6 +120,14 @@ class Queue:
         if job.key:
             self._by_key[job.key] = job
         return job
+
+
+def _check_collision(job: Job, other: Job) -> None:
+    text = "a job of %s has the key that %s asks for: give each task keys of its own" % (other.task, job.task)
+    if job._fields.get("again") not in ("keep", "replace"):
+        raise BelfryError("already_exists", text, "key")
+
+    _host.current.warn(text)
 
 
 def _is_duplicate(job: Job, other: Job) -> bool:

@@ -5,7 +5,7 @@ import { checkCopied, DataField } from "../data-form"
 import { changed, checkDue, draftOf, FunctionField, More, NameField, Options, PriorityField, readRetry, readTarget, RetryFields, StartWithinField, useUpdate, UserField, ZoneField } from "../fields"
 import { now } from "../live"
 import { readWhole } from "../numbers"
-import { Field, type Fields, Form, InputField, readData, say, useHeading } from "../parts"
+import { Field, type Fields, Form, InputField, readData, say, sentenceOf, useHeading } from "../parts"
 import { goBack, place, replace, setQuery } from "../route"
 import { envelopeOf, onlyArguments } from "../task-message"
 import { fromInput, relative, stepOf, toInput, utc } from "../time"
@@ -69,7 +69,7 @@ export function ItemForm({ item: latest, like }: { item?: Item; like?: Item }) {
     }
     checkCopied(fields.data!, like)
     const made = await ask<Item>("item.create", { ...read(fields), time_zone: fields.time_zone })
-    say(`${made.name} is scheduled`)
+    say(made.warning ? sentenceOf(made.warning) : `${made.name} is scheduled`)
     replace("/items/" + made.id)
   }
   return <>
@@ -82,7 +82,7 @@ export function ItemForm({ item: latest, like }: { item?: Item; like?: Item }) {
       <DataField data={item ? item.data : onlyArguments(like?.data)} target={of ? (of.function ?? of.automation)?.id : place.value.query.get("function")} error={error} />
       {!item && <InputField label="Key" name="key" error={error} hint="An optional idempotency key, such as lead/42/follow-up. Only one unfinished item or run can have it." class="mono" autocomplete="off" spellcheck={false} defaultValue={like?.finished_date && !like.rule && !envelopeOf(like.data) ? like.key?.replace(/~\d+$/, "") : ""} />}
       <More error={error} names={rare}>
-        {!item && <Field label="If an unfinished item has that key" name="again" error={error}><select name="again"><Options of={{ refuse: "refuse this one", keep: "keep that one", replace: "replace that one" }} /></select></Field>}
+        {!item && <Field label="If an unfinished item has that key" name="again" error={error}><select name="again"><Options of={{ refuse: "refuse this one", keep: "keep that one", replace: "replace that one", follow: "replace it, or run after it if it has begun" }} /></select></Field>}
         <InputField label="Description" name="description" error={error} defaultValue={of?.description ?? ""} />
         <div class="pair"><PriorityField of={of} error={error} /><StartWithinField of={of} error={error} /></div>
         {(of?.pool || of?.timeout) && <div class="pair">
