@@ -8,7 +8,8 @@ import (
 )
 
 func TestTheGoClientNeedsFewModules(t *testing.T) {
-	report(t, heavyImports(load(t), []string{"github.com/nats-io/nats.go", "golang.org/x/text"}))
+	linked := []string{"github.com/nats-io/nats.go", "github.com/nats-io/nkeys", "github.com/nats-io/nuid", "golang.org/x/text"}
+	report(t, heavyImports(load(t), linked))
 }
 
 // heavyImports finds the libraries beyond a list that go mod tidy downloads for a program that uses the Go client. It loads
