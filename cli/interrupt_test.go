@@ -48,12 +48,12 @@ func TestAuditTail(t *testing.T) {
 			t.Errorf("%q is not JSON", lines[2])
 		}
 		requests := strings.Join(b.takeRequests(), "\n")
-		want := "admin cluster.status {}\nadmin audit.events {\"entity\":\"item\",\"after\":\"120\"}\n"
+		want := "admin cluster.status {}\nadmin audit.events {\"entity\":\"item\",\"after\":\"120\",\"wait\":\"5s\"}\n"
 		switch args[3] {
 		case "--since":
-			want = "admin audit.events {\"since\":\"2026-01-01T00:00:00Z\"}\n"
+			want = "admin audit.events {\"since\":\"2026-01-01T00:00:00Z\",\"wait\":\"5s\"}\n"
 		case "--after":
-			want = "admin audit.events {\"after\":\"4711.00002\"}\n"
+			want = "admin audit.events {\"after\":\"4711.00002\",\"wait\":\"5s\"}\n"
 		}
 		if !strings.HasPrefix(requests, want) || !strings.Contains(requests, `"after":"5.0"`) {
 			t.Errorf("got requests %v, want first %v, then one for the events after the last one", requests, want)

@@ -17,6 +17,10 @@ type AuditEvents struct {
 	ByUsers bool `json:"by_users,omitzero"`
 	// Verbs selects events by the last word of their type, such as "paused". Defaults to all.
 	Verbs []string `json:"verbs,omitzero"`
+	// Function selects the outcomes of this function or automation.
+	Function *RefInput `json:"function,omitzero"`
+	// Key selects the outcomes with this key, or of the schedule with this key. A final * matches any rest.
+	Key string `json:"key,omitzero"`
 	// Upkeep includes the events that only keep a pruned log complete, such as restated. Verbs may name them, too.
 	Upkeep bool   `json:"upkeep,omitzero"`
 	Newest bool   `json:"newest,omitzero"` // lists the newest events first
@@ -26,13 +30,15 @@ type AuditEvents struct {
 	After  string `json:"after,omitzero"`  // the position of an event, or the field next of the previous page
 	Limit  *int   `json:"limit,omitzero"`
 	Strong bool   `json:"strong,omitzero"`
+	// Wait is how long to wait for an event that matches, such as 30s. With it, the field next of the response is never empty.
+	Wait string `json:"wait,omitzero"`
 }
 
-// AuditPage is a page of events. Each of its events is the JSON of an Event. Next is "" when the log has no
+// AuditPage is a page of events. Each of its events is the JSON of an Event. Without wait, Next is "" when the log has no
 // more yet: the position of the last event then tells where to continue later.
 type AuditPage struct {
 	Events []jsontext.Value `json:"events"` // the events of this page
-	Next   string           `json:"next"`   // the field after of the next request; "" when the log has no more events yet
+	Next   string           `json:"next"`   // the field after of the next request; without wait, "" when the log has no more events yet
 	// LastSeq is the last commit that was searched. The last page in the order of the log has it, once the log has a retention
 	// boundary. A follower continues after it, so that pruning of events that it has skipped does not concern it.
 	LastSeq uint64 `json:"last_seq,omitzero"`

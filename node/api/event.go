@@ -21,4 +21,16 @@ type Event struct {
 	Seq uint64 `json:"seq"`
 	// Place is the exact position of the event in the log, such as 4711.00002. The field after of audit.events takes it.
 	Place string `json:"place"`
+	EventWork
+}
+
+// EventWork names the work of an outcome: the event completed, failed or canceled of an item or a run. Other events have
+// none of these fields.
+type EventWork struct {
+	Function   string `json:"function,omitzero"`   // of an outcome: the current name of the function; absent for an automation
+	FunctionID string `json:"functionid,omitzero"` // of an outcome: the id of the function
+	Key        string `json:"key,omitzero"`        // of an outcome: the key as it was given, without a number such as ~2; a rerun has its original's
+	Trigger    string `json:"trigger,omitzero"`    // of an outcome: the id of the schedule, also for a rerun
+	TriggerKey string `json:"triggerkey,omitzero"` // of an outcome: the key of the schedule, unless that was deleted
+	CalledBy   string `json:"calledby,omitzero"`   // of an outcome: the id of the run whose step has called the function
 }

@@ -354,7 +354,7 @@ var operations = []Operation{
 	row[Deploy, Deployed]("project.deploy", editor, dryRun|TraitSlow,
 		"Stores several changes of a project in one commit: all of them, or none."),
 
-	row[AuditEvents, AuditPage]("audit.events", editor, list,
+	row[AuditEvents, AuditPage]("audit.events", editor, list|waits|scoped,
 		"Returns a page of events in the order of the log; its cursor is the field after."),
 	row[AuditRecords, AuditedRecords]("audit.records", editor, scan,
 		"Finds records by name or id, including deleted ones, but no items or runs."),

@@ -77,13 +77,24 @@ func (c *Client) verify(ctx context.Context, in api.AuditVerify, progress func(a
 	}
 }
 
-// FollowAudit calls each with every event that matches in, in the order of the log, then polls for new
+// followWait is how long one request of FollowAudit waits. A node that dies meanwhile delays events by that much.
+const followWait = "5s"
+
+// FollowAudit calls each with every event that matches in, in the order of the log, then waits for new
 // ones. An event is the JSON of an [api.Event]. To go on later, store the Place of each event that you have
 // handled, and pass the last one as in.After. FollowAudit survives outages. It returns the error of each, an error
 // of Belfry, or the cause of ctx. Without a place, it begins with the oldest event that history has.
 func (c *Client) FollowAudit(ctx context.Context, in api.AuditEvents, each func(jsontext.Value) error) error {
+	if in.Wait == "" && !in.Newest && in.Until == "" && !in.Strong {
+		in.Wait = followWait
+	}
+
 	for {
 		page, err := c.AuditEvents(ctx, in)
+		if in.Wait != "" && api.Is(err, api.UpgradePending) && api.FieldOf(err) == "wait" { // the last release needs polls
+			in.Wait = ""
+			continue
+		}
 		if err != nil && temporary(err) == nil {
 			return err
 		}
@@ -96,8 +107,8 @@ func (c *Client) FollowAudit(ctx context.Context, in api.AuditEvents, each func(
 		if in.After, err = placeAfter(page, in.After); err != nil {
 			return err
 		}
-		if more {
-			continue // there is another page already
+		if more || in.Wait != "" && page.Next != "" {
+			continue // there is another page already, or the node waits
 		}
 		if !sleep(ctx, pollInterval) {
 			return context.Cause(ctx)

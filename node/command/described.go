@@ -125,18 +125,12 @@ func (d *described) job(state *projection.State, job *projection.Job) {
 	if t := state.Trigger(cmp.Or(job.Trigger, job.SucceededTrigger())); t != nil {
 		d.Recovered = t.RecoveredBy == job.ID
 	}
-	if job.HandsOn && job.Kind == projection.KindItem { // its successor says how the trigger's run has ended
-		return
-	}
 
-	first := job
-	if job.RetryOf != "" || job.Kind == projection.KindItem && job.Original() != "" { // a rerun or a successor may finish a backup
-		first = cmp.Or(state.Run(state.Work(job).Runs[0].ID), job)
-	}
-	if trigger := cmp.Or(first.Trigger, job.Live.FirstTrigger); trigger != "" {
+	trigger, inBackfill := record.TriggerOf(job, state)
+	if trigger != "" {
 		d.trigger(state, trigger, job.Name)
 	}
-	if first.Backfill {
+	if inBackfill {
 		d.FailuresInARow = 0
 	}
 }

@@ -14,10 +14,10 @@ import (
 )
 
 // Events answers audit.events. It returns events in the order of the log or the newest first, each with its place.
-func (rd *Reader) Events(ctx context.Context, by Caller, in api.AuditEvents) (any, error) {
-	s, err := rd.newEventSearch(in)
+func (rd *Reader) Events(ctx context.Context, by Caller, in api.AuditEvents) (api.AuditPage, error) {
+	s, err := rd.newEventSearch(ctx, by, in)
 	if err != nil {
-		return nil, err
+		return api.AuditPage{}, err
 	}
 	var ends chainEnds
 	var marked bool
@@ -27,11 +27,11 @@ func (rd *Reader) Events(ctx context.Context, by Caller, in api.AuditEvents) (an
 			s.filter.id = job.ID // the events of an item's run are the item's
 		}
 		ends = s.chainEndsIn(st)
-		known = st.Seq()
+		known = rd.scheduler.LastSeq() // not that of the state, whose last commit may still get events
 		marked = st.History().LastMark().Seq != 0
 	})
 	if err != nil {
-		return nil, err
+		return api.AuditPage{}, err
 	}
 
 	fresh := *s
@@ -39,10 +39,13 @@ func (rd *Reader) Events(ctx context.Context, by Caller, in api.AuditEvents) (an
 		*s = fresh
 		return s.runFrom(ctx, b, ends)
 	}); err != nil {
-		return nil, err
+		return api.AuditPage{}, err
 	}
 	if marked && !s.newest && s.answer.Next == "" && s.filter.to == 0 {
 		s.answer.LastSeq = known
+	}
+	if in.Wait != "" && s.answer.Next == "" {
+		s.answer.Next = fresh.positionAfter(max(known, s.taken), in.After)
 	}
 	if in.Names {
 		s.answer.Names, s.answer.Titles, err = rd.namesIn(ctx, by, s.answer.Events)
@@ -50,13 +53,19 @@ func (rd *Reader) Events(ctx context.Context, by Caller, in api.AuditEvents) (an
 	return s.answer, err
 }
 
-func (rd *Reader) newEventSearch(in api.AuditEvents) (*eventSearch, error) {
+func (rd *Reader) newEventSearch(ctx context.Context, by Caller, in api.AuditEvents) (*eventSearch, error) {
 	filter, err := newEventFilter(in)
 	if err != nil {
 		return nil, err
 	}
+
+	works, err := rd.newWorkFilter(ctx, by, in)
+	if err != nil {
+		return nil, err
+	}
+
 	s := &eventSearch{
-		reader: rd, filter: filter, newest: in.Newest, seq: 1,
+		reader: rd, filter: filter, works: works, newest: in.Newest, seq: 1,
 		answer: api.AuditPage{Events: []jsontext.Value{}},
 	}
 	if s.newest {

@@ -128,7 +128,7 @@ func (s *eventSearch) ofKind(ctx context.Context, ends []uint64) error {
 		if err != nil {
 			return err
 		}
-		if full, err := s.take(m); full || err != nil {
+		if full, err := s.take(ctx, m); full || err != nil {
 			return err
 		}
 	}
@@ -205,7 +205,7 @@ func (s *eventSearch) latest(ctx context.Context, last uint64) error {
 
 		if last <= s.seq { // not one that an earlier page showed
 			s.moveTo(last)
-			if full, err := s.take(m); full || err != nil {
+			if full, err := s.take(ctx, m); full || err != nil {
 				return err
 			}
 		}

@@ -49,6 +49,11 @@ type eventHead struct {
 	Time    eventlog.Time `json:"time"`
 }
 
+// event returns the Event at an index, without its JSON.
+func (e *eventHead) event(index int) Event {
+	return Event{Index: index, Entity: e.Entity, ID: e.Subject, Verb: e.Type.Verb()}
+}
+
 func (f *eventFilter) matches(e *eventHead) bool {
 	return (f.entity == "" || e.Entity == f.entity) && (f.id == "" || e.Subject == f.id) &&
 		(f.actor == "" || e.Actor == f.actor) && (!f.byUsers || e.Actor != eventlog.System) &&

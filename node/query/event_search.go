@@ -16,6 +16,7 @@ type eventSearch struct {
 	reader *Reader
 
 	filter      eventFilter
+	works       workFilter
 	newest      bool // the newest events first
 	limit       int
 	after       uint64         // the last commit that the caller has seen, if it reads forward
@@ -25,7 +26,8 @@ type eventSearch struct {
 	first, last uint64         // the commits to search
 	resumes     bool           // the request has a place other than 0, which is wherever history begins
 	begins      beginning
-	whole       bool // the record that was asked for was created after the beginning
+	whole       bool   // the record that was asked for was created after the beginning
+	taken       uint64 // the commit of the last event in the answer
 	bytes       int
 	answer      api.AuditPage
 }
@@ -97,7 +99,7 @@ func (s *eventSearch) takeNext(ctx context.Context, budget *readBudget) (ended b
 	if err != nil {
 		return true, LogError(err)
 	}
-	return s.take(m)
+	return s.take(ctx, m)
 }
 
 // moveTo skips the commits before one in the order of the answer.
@@ -202,7 +204,7 @@ func (s *eventSearch) firstSince(ctx context.Context, from eventlog.Time, last u
 }
 
 // take adds the matching events of a commit, and reports whether the page is full.
-func (s *eventSearch) take(m eventlog.Message) (full bool, _ error) {
+func (s *eventSearch) take(ctx context.Context, m eventlog.Message) (full bool, _ error) {
 	raws, err := eventlog.Split(m.Body)
 	if err != nil {
 		return true, LogError(err)
@@ -213,6 +215,8 @@ func (s *eventSearch) take(m eventlog.Message) (full bool, _ error) {
 	if m.Seq == s.before.Seq {
 		s.index = max(0, len(raws)-s.before.Index)
 	}
+
+	var portion []Event // with their indexes in the order of the answer
 	for n := s.index; n < len(raws); n++ {
 		var head eventHead
 		if err := json.Unmarshal(raws[n], &head); err != nil {
@@ -225,15 +229,48 @@ func (s *eventSearch) take(m eventlog.Message) (full bool, _ error) {
 		if s.newest {
 			place.Index = len(raws) - 1 - n
 		}
-		event := eventlog.Locate(raws[n], place)
-		if s.bytes += len(event); len(s.answer.Events) >= s.limit || s.bytes > api.PageBytesMax && len(s.answer.Events) > 0 {
-			s.index = n
+		event := head.event(n)
+		event.JSON = eventlog.Locate(raws[n], place)
+		portion = append(portion, event)
+
+		if len(portion) == worksPerLook { // the page may be full long before the commit ends
+			if full, err := s.add(ctx, m.Seq, portion); full || err != nil {
+				return true, err
+			}
+			portion = nil
+		}
+	}
+	return s.add(ctx, m.Seq, portion)
+}
+
+// add delivers some events of a commit to the answer, and reports whether the page is full.
+func (s *eventSearch) add(ctx context.Context, seq uint64, events []Event) (full bool, _ error) {
+	events, err := s.works.deliver(ctx, seq, events)
+	if err != nil {
+		return true, err
+	}
+
+	for _, e := range events {
+		s.bytes += len(e.JSON)
+		if len(s.answer.Events) >= s.limit || s.bytes > api.PageBytesMax && len(s.answer.Events) > 0 {
+			s.index = e.Index
 			s.stop()
 			return true, nil
 		}
-		s.answer.Events = append(s.answer.Events, event)
+
+		s.answer.Events = append(s.answer.Events, e.JSON)
+		s.taken = seq
 	}
 	return false, nil
+}
+
+// positionAfter returns where a follower continues if the log has no further event for it up to a commit. The position of
+// its request may be later, if another node has given it.
+func (s *eventSearch) positionAfter(searched uint64, requested string) string {
+	if s.after > searched {
+		return requested
+	}
+	return strconv.FormatUint(searched, 10)
 }
 
 // stop sets the place after which the next page begins. With the newest first, it counts the events of a commit from

@@ -22,6 +22,7 @@ type Reader struct {
 	logger    *slog.Logger
 
 	lastSurvey atomic.Pointer[costlySurvey]
+	recent     recentCommits
 }
 
 // NewReader makes the reader of a node. output is optional.

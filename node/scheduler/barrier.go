@@ -48,10 +48,17 @@ func (b *barrier) advance(seq uint64) {
 	b.waiting = still
 }
 
-// reached is closed when everything up to seq is in the state.
+// reached is closed when everything up to seq is in the state. Readers of one sequence share a channel, so those that give
+// up on an idle log leave nothing behind.
 func (b *barrier) reached(seq uint64) <-chan struct{} {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	for _, w := range b.waiting {
+		if w.seq == seq {
+			return w.done
+		}
+	}
+
 	done := make(chan struct{})
 	if seq <= b.seq {
 		close(done)

@@ -60,6 +60,11 @@ func (s *Scheduler) Look(view View) error {
 	return failed
 }
 
+// WaitSeq returns when the commit at seq is stored, and in the state of this node. It fails if ctx or the scheduler ends first.
+func (s *Scheduler) WaitSeq(ctx context.Context, seq uint64) error {
+	return s.loop.wait(ctx, s.barrier.reached(seq))
+}
+
 // errNoRead is the error of a read that may not be current. A read changes nothing, so the code is
 // unavailable, never timeout.
 func (q *requests) errNoRead() error {

@@ -75,7 +75,7 @@ func (n *Node) serveAPI() error {
 	live := feed.New(feed.Config{Log: n.events.log, LastSeq: n.scheduler.LastSeq, Beginning: n.scheduler.Beginning, Logger: n.cfg.Logger})
 	n.onStop(live.Stop)
 
-	served := web.API{Callers: callers, Prefix: n.cfg.Prefix, Feed: live, Stream: n.members.State().Stream.ID, Node: n.cfg.name(), Ask: n.service.Ask}
+	served := web.API{Callers: callers, Prefix: n.cfg.Prefix, Feed: live, Stream: n.members.State().Stream.ID, Node: n.cfg.name(), Ask: n.service.Ask, Delivery: n.service.Delivery}
 	if n.broker != nil { // an external NATS sends a request to any node
 		served.Shortcut = n.service.Serve
 	}

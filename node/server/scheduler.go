@@ -12,6 +12,7 @@ import (
 	"github.com/belfryhq/belfry/node/cluster/membership"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/ops/reclaim"
+	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/node/service"
 	"github.com/belfryhq/belfry/node/service/output"
@@ -29,6 +30,9 @@ const padBytes = 9_000_000
 
 func (n *Node) startScheduler(ctx context.Context, stream membership.Stream) (err error) {
 	live := feed.PublisherConfig{Prefix: n.cfg.Prefix, Publish: n.conn.Publish, Logger: n.cfg.Logger}
+	live.Deliver = func(ctx context.Context, seq uint64, events []query.Event) ([]query.Event, error) {
+		return query.DeliverAll(n.scheduler)(ctx, seq, events) // the scheduler exists before it offers a commit
+	}
 	if n.broker != nil {
 		live.HasListener = n.broker.HasListener
 	}

@@ -4,10 +4,10 @@ import (
 	"bytes"
 	"context"
 	"runtime"
+	"strconv"
 	"strings"
 
 	"github.com/nats-io/nats.go"
-	"github.com/nats-io/nats.go/micro"
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/api/protocol"
@@ -24,16 +24,25 @@ const longBody = budget.LargeBody
 func largeMax() int { return max(2, runtime.GOMAXPROCS(0)) }
 
 // endpoint receives the requests of an operation from NATS.
-func (s *Service) endpoint(name string) micro.Handler {
-	return micro.HandlerFunc(func(r micro.Request) {
-		if s.mayReply(r.Subject(), r.Reply()) {
-			m := &nats.Msg{Subject: r.Subject(), Header: nats.Header(r.Headers()), Data: r.Data()}
-			s.receive(name, m, s.overNATS(r.Subject(), r.Reply()))
+func (s *Service) endpoint(name string) func(m *nats.Msg, done func(failure string)) {
+	return func(m *nats.Msg, done func(failure string)) {
+		subject, reply := m.Subject, m.Reply
+		if !s.mayReply(subject, reply) {
+			done(strconv.Itoa(api.Forbidden.Status()))
+			return
 		}
-	})
+
+		from := s.overNATS(subject, reply)
+		from.respond = func(answer any, err error) {
+			response := newReply(s.cfg.Logger, subject, reply, answer, err)
+			done(response.Header.Get(api.HeaderErrorCode))
+			s.send(subject, response, err)
+		}
+		s.receive(name, m, from)
+	}
 }
 
-// receive gives a request to a worker. It does not block, because micro handles only one at a time.
+// receive gives a request to a worker. It does not block, because an endpoint gets only one at a time.
 func (s *Service) receive(name string, m *nats.Msg, from sender) {
 	id, err := requestID(m.Header)
 	if err != nil {
@@ -135,8 +144,12 @@ func (s *Service) refusal(subject string, stopping bool) error {
 
 // reply answers a request with a record, or with err.
 func (s *Service) reply(subject, reply string, answer any, err error) {
-	m := newReply(s.cfg.Logger, subject, reply, answer, err)
-	if reply == "" {
+	s.send(subject, newReply(s.cfg.Logger, subject, reply, answer, err), err)
+}
+
+// send publishes the reply to a request on a subject. err is the request's error.
+func (s *Service) send(subject string, m *nats.Msg, err error) {
+	if m.Subject == "" {
 		return // the caller wants no reply
 	}
 	if err := s.cfg.Callers.PublishMsg(m); err != nil {
@@ -144,7 +157,7 @@ func (s *Service) reply(subject, reply string, answer any, err error) {
 	}
 
 	if s.cfg.Failed != nil && (api.Is(err, api.Unavailable) || api.Is(err, api.Timeout)) {
-		s.cfg.Failed(reply)
+		s.cfg.Failed(m.Subject)
 	}
 }
 

@@ -145,11 +145,12 @@ func parseWait(wait string) (time.Duration, error) {
 	return time.Duration(d), nil
 }
 
-// waitSlots are the requests that wait for the end of a run. When all slots are taken, a new request
+// waitSlots are requests that wait, as for the end of a run. When all slots are taken, a new request
 // evicts another, which is then answered at once. So callers that are gone, or that send too much, do
 // not keep others from waiting.
 type waitSlots struct {
 	life *lifecycle.Life // ends all waits
+	most int             // slots
 
 	mu    sync.Mutex
 	slots []*waitSlot // the longest wait first
@@ -168,10 +169,10 @@ type waitSlot struct {
 func (w *waitSlots) take(r *request) (over context.Context, leave func(), err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if len(w.slots) >= waitSlotsMax {
+	if len(w.slots) >= w.most {
 		n := w.evictable(r.user)
 		if n < 0 {
-			return nil, nil, api.Errorf(api.Unavailable, "wait", "%d requests wait already: leave wait out, or try again; nothing was stored", waitSlotsMax)
+			return nil, nil, api.Errorf(api.Unavailable, "wait", "%d requests wait already: leave wait out, or try again; nothing was stored", w.most)
 		}
 		w.slots[n].evict()
 		w.slots = slices.Delete(w.slots, n, n+1)

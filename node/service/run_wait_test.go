@@ -37,7 +37,7 @@ func (s takenSlot) evicted() bool { return s.over.Err() != nil }
 // When all slots are taken, a new request gets the slot of a caller that has disconnected. Other callers keep theirs.
 func TestSlotsOfDisconnectedCallersAreReused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := waitSlots{life: lifecycle.New()}
+		w := waitSlots{life: lifecycle.New(), most: waitSlotsMax}
 		all := takeAll(t, &w, "ann")
 		if _, _, err := w.take(&request{user: "ann"}); !api.Is(err, api.Unavailable) {
 			t.Errorf("a request without a free slot: error %v, want %s", err, api.Unavailable)
@@ -61,7 +61,7 @@ func TestSlotsOfDisconnectedCallersAreReused(t *testing.T) {
 // user gets it only after slotKept.
 func TestAUserWithAllSlotsLosesTheOldest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := waitSlots{life: lifecycle.New()}
+		w := waitSlots{life: lifecycle.New(), most: waitSlotsMax}
 		all := takeAll(t, &w, "ann")
 		over, leave, err := w.take(&request{user: "bob"})
 		bob := takenSlot{over: over, leave: leave}

@@ -21,6 +21,7 @@ import (
 	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/node/service/budget"
+	"github.com/belfryhq/belfry/node/service/discovery"
 	"github.com/belfryhq/belfry/node/service/login"
 	"github.com/belfryhq/belfry/node/service/losses"
 	"github.com/belfryhq/belfry/node/service/runfiles"
@@ -120,7 +121,7 @@ type Service struct {
 	long    *workers // for large requests
 	waits   *waitSlots
 
-	micro         micro.Service
+	micro         *discovery.Service
 	unknown       subscriptions
 	stopListening func() // ends the subscription to forwarded requests
 }
@@ -136,7 +137,7 @@ func New(cfg Config) *Service {
 	}
 
 	life := lifecycle.New()
-	waits := &waitSlots{life: life}
+	waits := &waitSlots{life: life, most: waitSlotsMax}
 	reader := query.NewReader(cfg.Scheduler, cfg.Log, cfg.Output, cfg.Logger)
 	changer := &changer{scheduler: cfg.Scheduler, reader: reader, logger: cfg.Logger, bulks: newBulkMemories(life)}
 	messages := &messages{scheduler: cfg.Scheduler, reader: reader, changer: changer, losses: cfg.Losses}
@@ -169,18 +170,19 @@ func (s *Service) Start() error {
 	if s.cfg.Callers == nil {
 		return nil
 	}
-	registered, err := micro.AddService(s.cfg.Callers, micro.Config{
-		Name: s.subjects().Service(), Version: s.cfg.Version,
+
+	var endpoints []discovery.Endpoint
+	for _, name := range slices.Sorted(maps.Keys(s.verbs)) {
+		endpoints = append(endpoints, s.endpointsOf(name)...)
+	}
+
+	var err error
+	s.micro, err = discovery.Start(discovery.Config{
+		Conn: s.cfg.Callers, Name: s.subjects().Service(), Version: s.cfg.Version,
 		Description: "runs stored Python functions when they are due",
-	})
+	}, endpoints)
 	if err != nil {
 		return fmt.Errorf("register the API: %w", err)
-	}
-	s.micro = registered
-	for _, name := range slices.Sorted(maps.Keys(s.verbs)) {
-		if err := s.register(name); err != nil {
-			return fmt.Errorf("register %s: %w", name, err)
-		}
 	}
 	if err := s.subscribeUnknown(); err != nil {
 		return fmt.Errorf("answer unknown requests: %w", err)
@@ -190,17 +192,19 @@ func (s *Service) Start() error {
 
 func (s *Service) subjects() api.SubjectPrefix { return api.SubjectPrefix(s.cfg.Prefix) }
 
-// register adds two endpoints for a verb: one that all nodes share, and one for the callers that
+// endpointsOf returns the endpoints of a verb: one that all nodes share, and one for the callers that
 // are connected to this node.
-func (s *Service) register(name string) error {
+func (s *Service) endpointsOf(name string) []discovery.Endpoint {
 	entity, action := split(name)
-	endpoint := entity + "-" + action
-	err := s.micro.AddEndpoint(endpoint, s.endpoint(name), micro.WithEndpointSubject(s.subjects().Subject("*", entity, action)))
-	if err != nil || s.cfg.Name == "" {
-		return err
+	shared := discovery.Endpoint{
+		Name: entity + "-" + action, Subject: s.subjects().Subject("*", entity, action), QueueGroup: micro.DefaultQueueGroup, Handle: s.endpoint(name),
 	}
-	return s.micro.AddEndpoint(endpoint+"-local", s.endpoint(name),
-		micro.WithEndpointSubject(s.subjects().LocalSubject(s.cfg.Name, "*", entity, action)), micro.WithEndpointQueueGroupDisabled())
+	if s.cfg.Name == "" {
+		return []discovery.Endpoint{shared}
+	}
+
+	local := discovery.Endpoint{Name: shared.Name + "-local", Subject: s.subjects().LocalSubject(s.cfg.Name, "*", entity, action), Handle: shared.Handle}
+	return []discovery.Endpoint{shared, local}
 }
 
 // Stop takes no more requests, and waits for the current ones.

@@ -99,6 +99,7 @@ func attemptsAtJobs() map[string]map[string]string {
 		"item.count":       {`{}`: `"count":0`, `{"function":"pay"}`: `"count":0`},
 		"item.cancel":      {`{"id":"$item"}`: refused, `{"key":"item"}`: refused},
 		"item.cancel_many": {`{"status":"Queued"}`: `{"matched":0,"canceled":0}`},
+		"audit.events":     {`{}`: `"events":[]`, `{"id":"$ended","names":true}`: `{"events":[],"next":"","names":{}`, `{"key":"*","wait":"1s"}`: `"events":[]`, `{"function":"pay"}`: refused},
 		"run.get":          {`{"id":"$ended"}`: refused},
 		"run.list":         {`{"data":true}`: `"records":[]`, `{"unresolved":true}`: `"records":[]`, `{"failure":"$ended"}`: refused},
 		"run.count":        {`{}`: `"count":0`},

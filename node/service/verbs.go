@@ -68,7 +68,7 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 	add(eventlog.EntityItem, map[string]verb{"upload": decoded(reader, files.upload)})
 	(&approvals{runs: runs, reader: reader}).extend(table)
 
-	add(entityAudit, map[string]verb{"events": queries(reader, reader.Events), "records": queries(reader, reader.AuditRecords), "at": queries(reader, reader.At)})
+	add(entityAudit, map[string]verb{"events": decoded(reader, newFollowers(reader, life).events), "records": queries(reader, reader.AuditRecords), "at": queries(reader, reader.At)})
 	add(entityAudit, newVerifications(cfg, reader, waits, life).verbs())
 	add(access.Cluster, cluster.verbs())
 	add(access.Cluster, map[string]verb{"backup": backupVerb(reader, cfg.Backup, cfg.OfferBackup)})

@@ -19,6 +19,7 @@ import (
 	"github.com/belfryhq/belfry/node/api/protocol"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/node/cluster/isolation"
+	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/service/budget"
 	"github.com/belfryhq/belfry/node/web/feed"
 )
@@ -41,6 +42,8 @@ type API struct {
 	Shortcut protocol.Shortcut
 	// Ask carries out a request in this process, also one that only doors may send: see service.Service.Ask.
 	Ask func(ctx context.Context, verb, user, id string, body []byte) (answer []byte, cause string, err error)
+	// Delivery returns what a stream of events shows to a caller: see service.Service.Delivery.
+	Delivery func(ctx context.Context, user string, body []byte) (query.Delivery, error)
 }
 
 // session is an API from Open to Close.

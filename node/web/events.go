@@ -13,6 +13,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/web/feed"
 )
 
@@ -42,6 +43,14 @@ func (s *Server) events(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	opened := s.streaming()
+	if opened != nil {
+		if err := want.addDelivery(r, opened); api.Is(err, api.Unavailable) {
+			opened = nil // the reader connects again
+		} else if err != nil {
+			refuse(w, api.AsError(err))
+			return
+		}
+	}
 	if opened != nil && resumes {
 		if first, _ := opened.Feed.Beginning(); after.Seq == 0 && first > 1 { // 0 is wherever history begins
 			after = eventlog.Place{Seq: first - 1, Index: eventlog.WholeCommit}
@@ -56,6 +65,11 @@ func (s *Server) events(w http.ResponseWriter, r *http.Request) {
 	if opened == nil {
 		return
 	}
+	s.follow(out, opened, want, after, resumes)
+}
+
+// follow writes events until the stream ends. Unless it resumes, it begins with the next commit.
+func (s *Server) follow(out *stream, opened *session, want filter, after eventlog.Place, resumes bool) {
 	var reader *feed.Reader
 	switch {
 	case !resumes:
@@ -75,7 +89,11 @@ func (s *Server) events(w http.ResponseWriter, r *http.Request) {
 			return // the reader connects again
 		}
 		for _, c := range commits {
-			out.commit(c, want)
+			events, err := within(out.ctx, s.cfg.Heartbeat, func(ctx context.Context) ([]query.Event, error) { return want.of(ctx, c) })
+			if err != nil {
+				return // the reader connects again, and gets this commit then
+			}
+			out.commit(c.Seq, events, want.places)
 			after = eventlog.Place{Seq: c.Seq, Index: eventlog.WholeCommit}
 		}
 		if time.Since(out.wrote) >= s.cfg.Heartbeat { // nothing happened, or only events that the reader does not want
@@ -115,16 +133,16 @@ func (s *Server) changes(w http.ResponseWriter, r *http.Request) {
 
 // checkQuery returns an error if the query has other parameters than these, or one of them twice.
 func checkQuery(r *http.Request, known ...string) *api.Error {
-	query, err := url.ParseQuery(r.URL.RawQuery)
+	given, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
 		return api.Errorf(api.Invalid, "", "the query cannot be read: %v", err)
 	}
-	for _, name := range slices.Sorted(maps.Keys(query)) {
+	for _, name := range slices.Sorted(maps.Keys(given)) {
 		switch {
 		case !slices.Contains(known, name):
 			return api.Errorf(api.Invalid, name, "there is no parameter %q here: take it out", name)
-		case len(query[name]) > 1:
-			return api.Errorf(api.Invalid, name, "%s is given %d times: keep one", name, len(query[name]))
+		case len(given[name]) > 1:
+			return api.Errorf(api.Invalid, name, "%s is given %d times: keep one", name, len(given[name]))
 		}
 	}
 	return nil
@@ -183,12 +201,13 @@ type filter struct {
 	verbs      []string
 	after      eventlog.Place // an event that the reader has, if it goes on within a commit
 	places     bool           // each event has its place as id
+	deliver    query.Delivery // applies the function, the key and the caller's scope
 }
 
 // newFilter reads the query of a request for events.
 func newFilter(r *http.Request) (filter, *api.Error) {
 	f := filter{entity: r.FormValue("entity"), id: r.FormValue("id")}
-	if err := checkQuery(r, "entity", "id", "verbs", "after", "places"); err != nil {
+	if err := checkQuery(r, "entity", "id", "verbs", "function", "key", "project", "after", "places"); err != nil {
 		return f, err
 	}
 	if f.entity != "" && !eventlog.Entity(f.entity).Known() {
@@ -212,7 +231,31 @@ func newFilter(r *http.Request) (filter, *api.Error) {
 	return f, nil
 }
 
-func (f filter) fits(e feed.Event, at eventlog.Place) bool {
+// addDelivery lets the service check the rest of the query, as it does for audit.events.
+func (f *filter) addDelivery(r *http.Request, opened *session) (err error) {
+	request := map[string]any{"verbs": f.verbs}
+	for _, name := range []string{"entity", "function", "key", "project"} {
+		if value := r.FormValue(name); value != "" {
+			request[name] = strings.ToValidUTF8(value, "\uFFFD")
+		}
+	}
+
+	f.deliver, err = opened.Delivery(r.Context(), userOf(r), api.JSON(request))
+	return err
+}
+
+// of returns the events of a commit that the reader gets.
+func (f filter) of(ctx context.Context, c feed.Commit) ([]query.Event, error) {
+	var fitting []query.Event
+	for _, e := range c.Events {
+		if f.fits(e, eventlog.Place{Seq: c.Seq, Index: e.Index}) {
+			fitting = append(fitting, e)
+		}
+	}
+	return f.deliver(ctx, c.Seq, fitting)
+}
+
+func (f filter) fits(e query.Event, at eventlog.Place) bool {
 	if at.Seq == f.after.Seq && at.Index <= f.after.Index {
 		return false
 	}
@@ -281,23 +324,16 @@ func (s *stream) place(after eventlog.Place, places bool) {
 
 func (s *stream) message(seq uint64, data []byte) { s.write("id: %d\ndata: %s\n\n", seq, data) }
 
-// commit writes those events of a commit that fit.
-func (s *stream) commit(c feed.Commit, want filter) {
-	last := -1
-	for n, e := range c.Events {
-		at := eventlog.Place{Seq: c.Seq, Index: e.Index}
+// commit writes events of the commit at seq.
+func (s *stream) commit(seq uint64, events []query.Event, places bool) {
+	for n, e := range events {
 		switch {
-		case !want.fits(e, at):
-			continue
-		case want.places:
-			s.write("id: %s\ndata: %s\n\n", at, e.JSON)
-			continue
-		case last >= 0:
-			s.write("data: %s\n\n", c.Events[last].JSON)
+		case places:
+			s.write("id: %s\ndata: %s\n\n", eventlog.Place{Seq: seq, Index: e.Index}, e.JSON)
+		case n < len(events)-1:
+			s.write("data: %s\n\n", e.JSON)
+		default:
+			s.message(seq, e.JSON)
 		}
-		last = n
-	}
-	if last >= 0 {
-		s.message(c.Seq, c.Events[last].JSON)
 	}
 }

@@ -19,6 +19,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/service/login"
 	"github.com/belfryhq/belfry/node/web"
 	"github.com/belfryhq/belfry/node/web/feed"
@@ -70,7 +71,10 @@ func startWith(t *testing.T, heartbeat time.Duration) *testServer {
 	t.Cleanup(p.Stop)
 	p.Open(web.API{
 		Callers: natstest.Connect(t, p.nats),
-		Feed:    feed.New(feed.Config{Log: p.log, LastSeq: p.last.Load, Beginning: p.beginning, Logger: slog.New(slog.DiscardHandler)}),
+		Delivery: func(context.Context, string, []byte) (query.Delivery, error) {
+			return func(_ context.Context, _ uint64, events []query.Event) ([]query.Event, error) { return events, nil }, nil
+		},
+		Feed: feed.New(feed.Config{Log: p.log, LastSeq: p.last.Load, Beginning: p.beginning, Logger: slog.New(slog.DiscardHandler)}),
 	})
 	return p
 }

@@ -22,7 +22,7 @@ type callerKey struct{}
 func userOf(r *http.Request) string { return r.Context().Value(callerKey{}).(string) }
 
 // scopedRoutes are open to a token for some functions. They get all that they show from the API, as the caller.
-var scopedRoutes = []string{"POST /api/{entity}/{verb}", "GET /api/files/{id}", "POST /api/result.csv"}
+var scopedRoutes = []string{"POST /api/{entity}/{verb}", "GET /api/files/{id}", "POST /api/result.csv", "GET /api/events"}
 
 // admit lets a request through if its caller may ask for a verb; "" needs no role. The request ends with the token.
 func (s *Server) admit(verb string, next http.HandlerFunc) http.HandlerFunc {

@@ -48,7 +48,7 @@ func TestTokensDoNotReachOtherWorkAtAnyListener(t *testing.T) {
 
 	for _, route := range []string{
 		"POST /api/run/cancel", "POST /api/result.csv", "POST /api/user/token_create", "POST /api/user/link", "POST /api/function/update",
-		"GET /api/changes", "GET /api/events", "GET /status", "GET /metrics", "POST /api/backup", "POST /api/import-preview", "POST /api/calendar-dates", "POST /api/import",
+		"GET /api/changes", "GET /api/events?function=pay", "GET /status", "GET /metrics", "POST /api/backup", "POST /api/import-preview", "POST /api/calendar-dates", "POST /api/import",
 	} {
 		if a := d.send(route, run, bearer(scoped)...); !a.refusedWith(api.Forbidden) {
 			t.Errorf("%s: got %d %s, want forbidden", route, a.status, a.body)

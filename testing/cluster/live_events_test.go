@@ -12,6 +12,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nats-io/nats.go"
+
+	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
@@ -120,5 +123,62 @@ func TestEveryNodeServesLiveEvents(t *testing.T) {
 				t.Fatalf("a client of node %d misses the events of the users %v", n+1, missing)
 			}
 		}
+	}
+}
+
+func TestAnOutcomeNamesItsWorkInEachFeed(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	d := startClosed(t)
+	admin := d.ConnWith(d.admin, nats.CustomInboxPrefix(api.InboxPrefix(api.Admin)))
+	feed, err := admin.SubscribeSync("belfry.feed.item.*.canceled")
+	if err = cmp.Or(err, admin.Flush()); err != nil {
+		t.Fatal(err)
+	}
+
+	d.do("function.create", `{"name":"pay","code":"def execute(current_user, **data): pass"}`)
+	d.do("function.create", `{"name":"shop.mail","code":"def execute(current_user, **data): pass"}`)
+	scoped := d.do("user.token_create", `{"id":"admin","functions":["shop.*"]}`)["token"]
+	cancel := func(function, key string) {
+		d.do("item.create", fmt.Sprintf(`{"name":"n","function":%q,"key":%q,"after":"1h"}`, function, key))
+		d.do("item.cancel", `{"key":"`+key+`"}`)
+	}
+	cancel("pay", "wage/1")
+	cancel("shop.mail", "order/1")
+
+	if m, err := feed.NextMsg(wait.Timeout); err != nil || !strings.Contains(string(m.Data), `"key":"wage/1"`) {
+		t.Errorf("belfry.feed has %+v, want the key wage/1: %v", m, err)
+	}
+
+	// next opens a stream, calls meanwhile, and returns the first event.
+	next := func(token, query string, meanwhile func()) (e api.Event) {
+		stream, err := d.open(wait.Context(t), "GET /api/events?"+query, "", bearer(token)...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer stream.Body.Close()
+
+		meanwhile()
+		for lines := bufio.NewScanner(stream.Body); lines.Scan(); {
+			if data, isEvent := strings.CutPrefix(lines.Text(), "data: "); isEvent && json.Unmarshal([]byte(data), &e) == nil {
+				break
+			}
+		}
+		return e
+	}
+
+	first := next(scoped, "after=0", func() {})
+	live := next(scoped, "after="+first.Place, func() {
+		cancel("pay", "wage/2")
+		cancel("shop.mail", "order/2")
+	})
+	byFunction := next(d.admin, "after=0&function=shop.mail", func() {})
+	byKey := next(d.admin, "after=0&key=wage/2", func() {})
+	if got := fmt.Sprintln(first.Function, first.Key, live.Key, byFunction.Key, byKey.Key); got != "shop.mail order/1 order/2 order/1 wage/2\n" {
+		t.Errorf("the streams begin with %s", got)
+	}
+
+	if out := d.mustBelfry(d.URL, scoped, "audit", "events", "--after", first.Place, "--wait", "1m"); !strings.Contains(out, "shop.mail order/2") {
+		t.Errorf("belfry audit events prints %q, want the outcome of order/2", out)
 	}
 }

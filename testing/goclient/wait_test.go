@@ -119,6 +119,33 @@ func TestFollowAuditReturnsEachEventOnceInOrder(t *testing.T) {
 	})
 }
 
+func TestFollowAuditWaitsUnlessTheNodeIsTooOld(t *testing.T) {
+	for _, isOld := range []bool{false, true} {
+		inBubble(t, func(n int, m *nats.Msg) *nats.Msg {
+			waits := strings.Contains(string(m.Data), `"wait"`)
+			switch {
+			case isOld && waits:
+				return failure("invalid", "400", `{"error":{"code":"invalid","field":"wait","message":"there is no field \"wait\" here"}}`)
+			case n > 3:
+				return success(`{"events":[{"seq":8}],"next":"8"}`)
+			case waits:
+				return success(`{"events":[],"next":"7"}`)
+			}
+			return success(`{"events":[],"next":""}`)
+		}, func(t *testing.T, b *belfry) {
+			c := b.client()
+			defer c.Close()
+
+			begun := time.Now()
+			enough := errors.New("enough")
+			err := c.FollowAudit(t.Context(), api.AuditEvents{}, func(jsontext.Value) error { return enough })
+			if polled := time.Since(begun) > 0; !errors.Is(err, enough) || polled != isOld {
+				t.Errorf("an old node: %t: got %v, and polls: %t", isOld, err, polled)
+			}
+		})
+	}
+}
+
 func TestFollowAuditEndsWithItsContextOrARejection(t *testing.T) {
 	inBubble(t, func(n int, _ *nats.Msg) *nats.Msg {
 		if n < 10 {

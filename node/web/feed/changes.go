@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/node/clock"
+	"github.com/belfryhq/belfry/node/query"
 )
 
 const (
@@ -80,7 +81,7 @@ func summary(seq uint64, commits []Commit) Change {
 	return Change{Seq: seq, JSON: raw}
 }
 
-func (c *change) add(e Event) {
+func (c *change) add(e query.Event) {
 	of := c.Entities[e.Entity]
 	if of == nil {
 		of = &changed{}

@@ -7,22 +7,13 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/eventlog/encrypted"
+	"github.com/belfryhq/belfry/node/query"
 )
-
-// Event is a stored event.
-type Event struct {
-	Index  int // in its commit
-	Entity string
-	ID     string // of the record
-	Verb   string // what happened, in the past tense
-	// JSON is the CloudEvent with its place (see eventlog.Locate), in one line, and with its references masked. Read-only.
-	JSON jsontext.Value
-}
 
 // Commit is a stored commit.
 type Commit struct {
 	Seq    uint64
-	Events []Event
+	Events []query.Event // with their references masked
 }
 
 // split reads a commit without the data of its events. It leaves out those of upkeep.
@@ -32,7 +23,7 @@ func split(seq uint64, body []byte) (Commit, error) {
 	if err != nil {
 		return c, fmt.Errorf("message %d: %w", seq, err)
 	}
-	c.Events = make([]Event, 0, len(raws))
+	c.Events = make([]query.Event, 0, len(raws))
 	for n, raw := range raws {
 		var head struct {
 			Subject string `json:"subject"`
@@ -46,7 +37,7 @@ func split(seq uint64, body []byte) (Commit, error) {
 			continue
 		}
 		shown := eventlog.Locate(encrypted.Mask(raw), eventlog.Place{Seq: seq, Index: n})
-		c.Events = append(c.Events, Event{Index: n, Entity: head.Entity, ID: head.Subject, Verb: eventlog.Type(head.Type).Verb(), JSON: shown})
+		c.Events = append(c.Events, query.Event{Index: n, Entity: head.Entity, ID: head.Subject, Verb: eventlog.Type(head.Type).Verb(), JSON: shown})
 	}
 	return c, nil
 }

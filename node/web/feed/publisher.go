@@ -1,13 +1,14 @@
 package feed
 
 import (
+	"cmp"
 	"context"
-	"encoding/json/jsontext"
 	"log/slog"
 	"sync/atomic"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/sys/lifecycle"
+	"github.com/belfryhq/belfry/node/query"
 )
 
 const (
@@ -25,7 +26,9 @@ type PublisherConfig struct {
 	// HasListener reports whether a subject has subscribers. If it is nil, all events are
 	// published.
 	HasListener func(subject string) bool
-	Logger      *slog.Logger
+	// Deliver adds their work to outcomes.
+	Deliver query.Delivery
+	Logger  *slog.Logger
 }
 
 // Publisher publishes each event on a subject of its own, PREFIX.feed.<entity>.<id>.<verb>, at most once.
@@ -73,30 +76,43 @@ func (p *Publisher) run(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case s := <-p.waiting:
-			p.publish(s)
+			if err := p.publish(ctx, s); err != nil {
+				p.cfg.Logger.Debug("live events were not published", "seq", s.seq, "error", err)
+			}
 			p.bytes.Add(-int64(len(s.body)))
 		}
 	}
 }
 
-// publish reads the JSON of a commit only if somebody listens to one of its events.
-func (p *Publisher) publish(s stored) {
-	var raws []jsontext.Value
+// publish reads the JSON of a commit, and the work of an outcome, only if somebody listens to the event.
+func (p *Publisher) publish(ctx context.Context, s stored) error {
+	var heard []query.Event
 	for n := range s.events {
 		e := &s.events[n]
-		subject := p.cfg.Prefix + ".feed." + string(e.Entity) + "." + e.Subject + "." + e.Type().Verb()
-		if e.Type().Upkeep() || p.cfg.HasListener != nil && !p.cfg.HasListener(subject) {
-			continue
-		}
-		var err error
-		if raws == nil {
-			raws, err = eventlog.Split(s.body)
-		}
-		if err == nil {
-			err = p.cfg.Publish(subject, eventlog.Locate(raws[n], eventlog.Place{Seq: s.seq, Index: n}))
-		}
-		if err != nil {
-			p.cfg.Logger.Debug("a live event was not published", "subject", subject, "error", err)
+		event := query.Event{Index: n, Entity: string(e.Entity), ID: e.Subject, Verb: e.Type().Verb()}
+		if !e.Type().Upkeep() && (p.cfg.HasListener == nil || p.cfg.HasListener(p.subject(event))) {
+			heard = append(heard, event)
 		}
 	}
+	if len(heard) == 0 {
+		return nil
+	}
+
+	raws, err := eventlog.Split(s.body)
+	if err != nil {
+		return err
+	}
+	for n, e := range heard {
+		heard[n].JSON = eventlog.Locate(raws[e.Index], eventlog.Place{Seq: s.seq, Index: e.Index})
+	}
+
+	heard, err = p.cfg.Deliver(ctx, s.seq, heard)
+	for _, e := range heard {
+		err = cmp.Or(err, p.cfg.Publish(p.subject(e), e.JSON))
+	}
+	return err
+}
+
+func (p *Publisher) subject(e query.Event) string {
+	return p.cfg.Prefix + ".feed." + e.Entity + "." + e.ID + "." + e.Verb
 }

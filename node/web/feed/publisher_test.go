@@ -1,6 +1,7 @@
 package feed_test
 
 import (
+	"context"
 	"fmt"
 	"log/slog"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"testing/synctest"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/web/feed"
 )
 
@@ -19,6 +21,10 @@ func events() []eventlog.Event {
 	}
 }
 
+func unchanged(_ context.Context, _ uint64, events []query.Event) ([]query.Event, error) {
+	return events, nil
+}
+
 // commit is the JSON of events.
 const commit = `[{"type":"belfry.item.completed","subject":"sci_a","entity":"item"},{"type":"belfry.trigger.fired","subject":"sts_b","entity":"trigger"}]`
 
@@ -27,6 +33,12 @@ func TestEachEventIsPublishedOnItsSubject(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var got []string
 		p := feed.NewPublisher(feed.PublisherConfig{
+			Deliver: func(ctx context.Context, seq uint64, events []query.Event) ([]query.Event, error) {
+				if len(events) != 1 {
+					t.Errorf("%d events are looked up, want only the one with a subscriber", len(events))
+				}
+				return unchanged(ctx, seq, events)
+			},
 			Prefix: "night", Logger: slog.New(slog.DiscardHandler),
 			Publish: func(subject string, body []byte) error {
 				got = append(got, fmt.Sprintf("%s %s", subject, body))
@@ -49,6 +61,7 @@ func TestAFullQueueDropsCommitsWithoutBlocking(t *testing.T) {
 		published := 0
 		p := feed.NewPublisher(feed.PublisherConfig{
 			Logger:  slog.New(slog.DiscardHandler),
+			Deliver: unchanged,
 			Publish: func(string, []byte) error { published++; return nil },
 		})
 		const offered = 10_000

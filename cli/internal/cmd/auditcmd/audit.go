@@ -29,6 +29,8 @@ func filterFlags(in *api.AuditEvents) bind.Flags {
 	return bind.Flags{
 		bind.String(&in.Entity, "entity", "only events of this `KIND` of record: function, item, rule, message, …"),
 		bind.String(&in.ID, "id", "only events of the record with this `ID`; with --entity, a name works too"),
+		bind.Ref(&in.Function, "function", "only the outcomes of the function or automation with this `NAME` or id"),
+		bind.String(&in.Key, "key", "only the outcomes with this `KEY`, or of the schedule with this key; a final * matches any rest"),
 		bind.Time(&in.Since, "since", "only events since `TIME`, or a duration ago such as 2h"),
 		bind.String(&in.After, "after", "continue after this `POSITION`: the field place of an event (see -o json), or the position that the previous page printed"),
 	}
@@ -57,7 +59,7 @@ func auditEvents() cmdkit.Command {
 	var opts eventsOptions
 	return cmdkit.Command{
 		Name: "events", Usage: "list events in the order in which they happened; -o json prints one event per line",
-		Example: "belfry audit events --entity item --since 2h",
+		Example: "belfry audit events --entity item --since 2h\nbelfry audit events --function invoice --key 'order/*' --after 4711.00002 --wait 30s",
 		Flags: append(filterFlags(&opts.request),
 			bind.Time(&opts.request.Until, "until", "only events until `TIME`, or a duration ago such as 2h"),
 			bind.String(&opts.request.Actor, "actor", "only events caused by the `USER` with this id"),
@@ -66,6 +68,7 @@ func auditEvents() cmdkit.Command {
 			bind.Bool(&opts.request.Upkeep, "upkeep", "include the events that Belfry writes when it prunes history, such as restated"),
 			bind.Bool(&opts.request.Newest, "newest", "list the newest events first"),
 			bind.OptionalInt(&opts.request.Limit, "limit", "at most `N` events on a page, up to 1000").DefaultText("100, or 1000 with --all"),
+			bind.String(&opts.request.Wait, "wait", "if no event matches yet, wait for one up to this `DURATION`, such as 30s"),
 			bind.Bool(&opts.all, "all", "fetch all pages"),
 		),
 		Run: opts.run,
@@ -76,6 +79,9 @@ func (o *eventsOptions) run(ctx context.Context, s *cmdkit.Session) (err error) 
 	in := o.request
 	if o.verbs != "" {
 		in.Verbs = strings.Split(o.verbs, ",")
+	}
+	if o.all && in.Wait != "" {
+		return input.Usagef("--wait returns one page, so it does not go with --all: use belfry audit tail to follow events")
 	}
 	if o.all && in.Limit == nil {
 		in.Limit = new(api.PageMax) // the node reads a whole commit for each page, and one may have a thousand events
@@ -99,6 +105,10 @@ func (o *eventsOptions) run(ctx context.Context, s *cmdkit.Session) (err error) 
 
 		if page.HistorySince != 0 {
 			s.Term.Note("history begins at %s: earlier events are gone", render.Time(page.HistorySince))
+		}
+		if in.Wait != "" {
+			s.Term.Note("continue with --after %s", page.Next)
+			return nil
 		}
 		if page.Next == "" || page.Next == in.After {
 			break
@@ -175,11 +185,10 @@ func tail(ctx context.Context, s *cmdkit.Session, in api.AuditEvents) error {
 	}
 
 	if in.Since == "" && in.After == "" { // begin at the end of the log: the clock of this machine may be wrong
-		status, err := c.ClusterStatus(ctx)
+		in.After, err = endOfLog(ctx, c)
 		if err != nil {
 			return err
 		}
-		in.After = strconv.FormatUint(status.Stream.LastSeq, 10)
 	}
 
 	err = c.FollowAudit(ctx, in, func(event jsontext.Value) error { return printEvents(s, event) })
@@ -187,6 +196,23 @@ func tail(ctx context.Context, s *cmdkit.Session, in api.AuditEvents) error {
 		return nil // the user pressed Ctrl-C
 	}
 	return err
+}
+
+// endOfLog returns a position after which the caller would get no event yet.
+func endOfLog(ctx context.Context, c *client.Client) (string, error) {
+	status, err := c.ClusterStatus(ctx)
+	if !api.Is(err, api.Forbidden) {
+		return strconv.FormatUint(status.Stream.LastSeq, 10), err
+	}
+
+	// A narrowed token may read events, but no status.
+	page, err := c.AuditEvents(ctx, api.AuditEvents{Newest: true, Limit: new(1)})
+	if err != nil || len(page.Events) == 0 {
+		return page.Next, err
+	}
+
+	last, err := render.Decode[api.Event](page.Events[0])
+	return last.Place, err
 }
 
 // dataWidthMax bounds the data of an event in a line, in characters.
@@ -222,6 +248,9 @@ func eventLine(raw jsontext.Value) (string, error) {
 	}
 
 	data := cmp.Or(describe.StepEvent(e), string(e.Data))
+	if work := strings.TrimSpace(e.Function + " " + cmp.Or(e.Key, e.TriggerKey)); work != "" {
+		data = work + "  " + data
+	}
 	if e.Type.Entity() == eventlog.EntityMessage {
 		if sent, err := render.Decode[eventlog.MessageSent](e.Data); err == nil {
 			data = describe.Message(sent)

@@ -3009,6 +3009,8 @@ class AuditOperations:
         actor: _String | None = ...,
         by_users: bool | None = ...,
         verbs: Sequence[_String] | None = ...,
+        function: _String | RefByID | _Object | None = ...,
+        key: _String | None = ...,
         upkeep: bool | None = ...,
         newest: bool | None = ...,
         names: bool | None = ...,
@@ -3017,6 +3019,7 @@ class AuditOperations:
         after: _String | None = ...,
         limit: int | None = ...,
         strong: bool | None = ...,
+        wait: _String | None = ...,
         request_id: str | None = ...,
     ) -> AuditPage:
         """Returns a page of events in the order of the log; its cursor is the field after.
@@ -3027,6 +3030,8 @@ class AuditOperations:
             actor: the id of the user who caused it
             by_users: leaves out deliveries to webhooks, and what Belfry did by itself, such as the runs of schedules
             verbs: selects events by the last word of their type, such as "paused". Defaults to all
+            function: selects the outcomes of this function or automation
+            key: selects the outcomes with this key, or of the schedule with this key. A final * matches any rest
             upkeep: includes the events that only keep a pruned log complete, such as restated. `verbs` may name them, too
             newest: lists the newest events first
             names: adds the names of the records to the response
@@ -3035,6 +3040,7 @@ class AuditOperations:
             after: the position of an event, or the field next of the previous page
             limit: the most entries in a page: 100 by default, at most 1,000
             strong: makes the read linearizable, even during a network partition
+            wait: how long to wait for an event that matches, such as 30s. With it, the field next of the response is never empty
         """
     def records(
         self, *,
@@ -3519,6 +3525,8 @@ class Entities:
         actor: _String | None = ...,
         by_users: bool | None = ...,
         verbs: Sequence[_String] | None = ...,
+        function: _String | RefByID | _Object | None = ...,
+        key: _String | None = ...,
         upkeep: bool | None = ...,
         newest: bool | None = ...,
         names: bool | None = ...,
@@ -3527,6 +3535,7 @@ class Entities:
         after: _String | None = ...,
         limit: int | None = ...,
         strong: bool | None = ...,
+        wait: _String | None = ...,
         request_id: str | None = ...,
     ) -> Iterator[Event]:
         """Yields the records of all pages of audit.events."""
@@ -6564,6 +6573,8 @@ class AsyncAuditOperations:
         actor: _String | None = ...,
         by_users: bool | None = ...,
         verbs: Sequence[_String] | None = ...,
+        function: _String | RefByID | _Object | None = ...,
+        key: _String | None = ...,
         upkeep: bool | None = ...,
         newest: bool | None = ...,
         names: bool | None = ...,
@@ -6572,6 +6583,7 @@ class AsyncAuditOperations:
         after: _String | None = ...,
         limit: int | None = ...,
         strong: bool | None = ...,
+        wait: _String | None = ...,
         request_id: str | None = ...,
     ) -> AuditPage:
         """Returns a page of events in the order of the log; its cursor is the field after.
@@ -6582,6 +6594,8 @@ class AsyncAuditOperations:
             actor: the id of the user who caused it
             by_users: leaves out deliveries to webhooks, and what Belfry did by itself, such as the runs of schedules
             verbs: selects events by the last word of their type, such as "paused". Defaults to all
+            function: selects the outcomes of this function or automation
+            key: selects the outcomes with this key, or of the schedule with this key. A final * matches any rest
             upkeep: includes the events that only keep a pruned log complete, such as restated. `verbs` may name them, too
             newest: lists the newest events first
             names: adds the names of the records to the response
@@ -6590,6 +6604,7 @@ class AsyncAuditOperations:
             after: the position of an event, or the field next of the previous page
             limit: the most entries in a page: 100 by default, at most 1,000
             strong: makes the read linearizable, even during a network partition
+            wait: how long to wait for an event that matches, such as 30s. With it, the field next of the response is never empty
         """
     async def records(
         self, *,
@@ -7074,6 +7089,8 @@ class AsyncEntities:
         actor: _String | None = ...,
         by_users: bool | None = ...,
         verbs: Sequence[_String] | None = ...,
+        function: _String | RefByID | _Object | None = ...,
+        key: _String | None = ...,
         upkeep: bool | None = ...,
         newest: bool | None = ...,
         names: bool | None = ...,
@@ -7082,6 +7099,7 @@ class AsyncEntities:
         after: _String | None = ...,
         limit: int | None = ...,
         strong: bool | None = ...,
+        wait: _String | None = ...,
         request_id: str | None = ...,
     ) -> AsyncIterator[Event]:
         """Yields the records of all pages of audit.events."""

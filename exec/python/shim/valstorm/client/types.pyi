@@ -113,11 +113,11 @@ class Attention(TypedDict):
     """the fields that the role of the caller may not see"""
 
 class AuditPage(TypedDict):
-    """AuditPage is a page of events. Each of its events is the JSON of an Event. `next` is "" when the log has no more yet: the position of the last event then tells where to continue later."""
+    """AuditPage is a page of events. Each of its events is the JSON of an Event. Without wait, `next` is "" when the log has no more yet: the position of the last event then tells where to continue later."""
     events: list[Event]
     """the events of this page"""
     next: str
-    """the field after of the next request; "" when the log has no more events yet"""
+    """the field after of the next request; without wait, "" when the log has no more events yet"""
     last_seq: NotRequired[int]
     """the last commit that was searched. The last page in the order of the log has it, once the log has a retention boundary. A follower continues after it, so that pruning of events that it has skipped does not concern it"""
     names: NotRequired[dict[str, str]]
@@ -696,6 +696,18 @@ class Event(TypedDict):
     """the sequence of the commit. All events of a commit have the same"""
     place: str
     """the exact position of the event in the log, such as 4711.00002. The field after of audit.events takes it"""
+    function: NotRequired[str]
+    """of an outcome: the current name of the function; absent for an automation"""
+    functionid: NotRequired[str]
+    """of an outcome: the id of the function"""
+    key: NotRequired[str]
+    """of an outcome: the key as it was given, without a number such as ~2; a rerun has its original's"""
+    trigger: NotRequired[str]
+    """of an outcome: the id of the schedule, also for a rerun"""
+    triggerkey: NotRequired[str]
+    """of an outcome: the key of the schedule, unless that was deleted"""
+    calledby: NotRequired[str]
+    """of an outcome: the id of the run whose step has called the function"""
     specversion: NotRequired[str]
     """the version of CloudEvents"""
     datacontenttype: NotRequired[str]
