@@ -19,13 +19,14 @@ const (
 	dryRun = TraitDryRun
 
 	operates = TraitOperates
-	scoped   = TraitScoped
-	also     = TraitScopedAlso
+	fenced   = TraitInProject
+	scoped   = TraitScoped | fenced
+	also     = TraitScopedAlso | fenced
 
 	scan    = read | TraitLarge
 	list    = scan | TraitPaged
 	planned = dryRun | TraitPlanned
-	bulk    = TraitBulk | dryRun | TraitSlow
+	bulk    = TraitBulk | dryRun | TraitSlow | fenced
 )
 
 // operations is the one table of the API. To add an operation, add its row here and its handler to node/service. Then run
@@ -34,27 +35,27 @@ var operations = []Operation{
 	row[FunctionInput, Function]("function.create", editor, planned|TraitChecksCode,
 		"Checks Python code, and stores it as a function.").
 		requires("name"),
-	row[Get, Function]("function.get", viewer, read|byName,
+	row[Get, Function]("function.get", viewer, read|byName|fenced,
 		"Returns a function."),
-	row[NamedList, Page[Function]]("function.list", viewer, list,
+	row[NamedList, Page[Function]]("function.list", viewer, list|fenced,
 		"Returns a page of functions, newest first."),
-	row[NamedList, Counted]("function.count", viewer, scan,
+	row[NamedList, Counted]("function.count", viewer, scan|fenced,
 		"Counts the functions that function.list would return."),
-	row[FunctionInput, Function]("function.update", editor, byName|planned|TraitChecksCode,
+	row[FunctionInput, Function]("function.update", editor, byName|planned|TraitChecksCode|fenced,
 		"Changes the given fields of a function; new code becomes a new version.").
 		notNull("name", "code"),
-	row[plannedDelete, Deleted]("function.delete", editor, byName|planned,
+	row[plannedDelete, Deleted]("function.delete", editor, byName|planned|fenced,
 		"Deletes a function that is not in use."),
 	row[CallersInput, FunctionCallers]("function.callers", viewer, read,
 		"Returns the functions whose code may call or schedule a function or an automation."),
-	row[HealthInput, HealthView]("function.health", viewer, scan,
+	row[HealthInput, HealthView]("function.health", viewer, scan|fenced,
 		"Returns the runs, failures and durations of each function, in a period and in the one before."),
-	row[VersionsInput, FunctionVersions]("function.versions", editor, list|byName,
+	row[VersionsInput, FunctionVersions]("function.versions", editor, list|byName|fenced,
 		"Returns a page of the versions of a function's code, oldest first."),
 	row[Call, Run]("function.run", editor, byName|waits|TraitLateName|scoped,
 		"Runs a function now.").
 		without("once", "keep_steps", "restart", "repeat", "run_as"),
-	row[DraftRun, Run]("function.run_draft", editor, byName|waits|TraitChecksCode,
+	row[DraftRun, Run]("function.run_draft", editor, byName|waits|TraitChecksCode|fenced,
 		"Runs unsaved code once with the settings of a function, whose saved version stays live."),
 	row[ParametersInput, FunctionParameters]("function.parameters", editor, read,
 		"Returns the parameters of code, without running or storing it.").
@@ -64,10 +65,10 @@ var operations = []Operation{
 	row[LockInput, Locked]("function.lock", editor, read|TraitRunsCode,
 		"Resolves the dependencies of code, and returns the lock without storing it.").
 		optional("code"),
-	row[Pause, Function]("function.pause", editor, byName|operates,
+	row[Pause, Function]("function.pause", editor, byName|operates|fenced,
 		"Pauses a function, so that its runs stay queued.").
 		without("until", "keep_messages"),
-	row[Pause, Function]("function.resume", editor, byName|operates,
+	row[Pause, Function]("function.resume", editor, byName|operates|fenced,
 		"Ends the pause or the snooze of a function, so that its runs start again.").
 		without("until", "keep_messages"),
 
@@ -117,43 +118,43 @@ var operations = []Operation{
 		"Returns an item, or waits for its end."),
 	row[ItemList, Page[Item]]("item.list", viewer, list|scoped,
 		"Returns a page of the items that match the filters."),
-	row[ItemSearch, Page[Item]]("item.search", editor, list,
+	row[ItemSearch, Page[Item]]("item.search", editor, list|fenced,
 		"Finds items by a text in their name, key, data, result, error or output.").
 		requires("text"),
 	row[ItemList, Counted]("item.count", viewer, scan|scoped,
 		"Counts the items that item.list would return.").
 		without("brief"),
-	row[ItemInput, Item]("item.update", editor, byName|byKey|TraitWholeRecord,
+	row[ItemInput, Item]("item.update", editor, byName|byKey|TraitWholeRecord|fenced,
 		"Changes the given fields of a queued item.").
 		notNull("name", "run_date_time").without("again", "rule"), // it refuses the rule as a response has it
 	row[UpdateMany, UpdatedMany]("item.update_many", editor, bulk,
 		"Moves all queued items that match the filters to another time.").
 		requires("set"),
-	row[ItemStart, Item]("item.start", editor, byName|byKey|operates,
+	row[ItemStart, Item]("item.start", editor, byName|byKey|operates|fenced,
 		"Makes a queued item due now, and changes nothing else."),
 	row[Cancel, Item]("item.cancel", editor, byName|byKey|operates|scoped,
 		"Cancels a queued item."),
 	row[CancelMany, CanceledMany]("item.cancel_many", editor, bulk|operates|scoped,
 		"Cancels all queued items that match the filters."),
 
-	row[RuleInput, Rule]("rule.create", editor, planned,
+	row[RuleInput, Rule]("rule.create", editor, planned|fenced,
 		"Creates a rule, which turns messages or events into items.").
 		requires("name", "subject"),
-	row[Get, Rule]("rule.get", viewer, read|byName,
+	row[Get, Rule]("rule.get", viewer, read|byName|fenced,
 		"Returns a rule."),
-	row[NamedList, Page[Rule]]("rule.list", viewer, list,
+	row[NamedList, Page[Rule]]("rule.list", viewer, list|fenced,
 		"Returns a page of rules, newest first."),
-	row[NamedList, Counted]("rule.count", viewer, scan,
+	row[NamedList, Counted]("rule.count", viewer, scan|fenced,
 		"Counts the rules that rule.list would return."),
-	row[RuleInput, Rule]("rule.update", editor, byName|planned,
+	row[RuleInput, Rule]("rule.update", editor, byName|planned|fenced,
 		"Changes the given fields of a rule.").
 		notNull("name", "subject", "active"),
-	row[RuleDelete, Deleted]("rule.delete", editor, byName|planned,
+	row[RuleDelete, Deleted]("rule.delete", editor, byName|planned|fenced,
 		"Deletes a rule that is not in use, or cancels its queued items on request."),
-	row[Pause, Rule]("rule.pause", editor, byName|operates,
+	row[Pause, Rule]("rule.pause", editor, byName|operates|fenced,
 		"Pauses a rule, which keeps its messages until it is resumed.").
 		without("until"),
-	row[Pause, Rule]("rule.resume", editor, byName|operates,
+	row[Pause, Rule]("rule.resume", editor, byName|operates|fenced,
 		"Resumes a paused rule.").
 		without("until", "keep_messages"),
 	row[RuleTest, RuleTested]("rule.test", editor, read|byName,
@@ -184,36 +185,36 @@ var operations = []Operation{
 	row[LimitInput, Limit]("limit.create", editor, planned,
 		"Creates a concurrency limit or a rate limit for some functions.").
 		requires("name", "functions"),
-	row[Get, Limit]("limit.get", viewer, read|byName,
+	row[Get, Limit]("limit.get", viewer, read|byName|fenced,
 		"Returns a limit with its current use."),
-	row[NamedList, Page[Limit]]("limit.list", viewer, list,
+	row[NamedList, Page[Limit]]("limit.list", viewer, list|fenced,
 		"Returns a page of limits, newest first."),
-	row[NamedList, Counted]("limit.count", viewer, scan,
+	row[NamedList, Counted]("limit.count", viewer, scan|fenced,
 		"Counts the limits that limit.list would return."),
-	row[LimitInput, Limit]("limit.update", editor, byName|planned,
+	row[LimitInput, Limit]("limit.update", editor, byName|planned|fenced,
 		"Changes the given fields of a limit.").
 		notNull("name", "functions"),
-	row[plannedDelete, Deleted]("limit.delete", editor, byName|planned,
+	row[plannedDelete, Deleted]("limit.delete", editor, byName|planned|fenced,
 		"Deletes a limit."),
-	row[LimitPause, Limit]("limit.pause", editor, byName|operates,
+	row[LimitPause, Limit]("limit.pause", editor, byName|operates|fenced,
 		"Keeps the runs of a limit, or of one of its groups, from starting."),
-	row[LimitPause, Limit]("limit.resume", editor, byName|operates,
+	row[LimitPause, Limit]("limit.resume", editor, byName|operates|fenced,
 		"Resumes a limit, or one of its groups.").
 		without("until"),
 
 	row[CalendarInput, Calendar]("calendar.create", editor, planned,
 		"Creates a calendar of closed days, for schedules.").
 		requires("name"),
-	row[Get, Calendar]("calendar.get", viewer, read|byName,
+	row[Get, Calendar]("calendar.get", viewer, read|byName|fenced,
 		"Returns a calendar."),
-	row[NamedList, Page[Calendar]]("calendar.list", viewer, list,
+	row[NamedList, Page[Calendar]]("calendar.list", viewer, list|fenced,
 		"Returns a page of calendars, newest first."),
-	row[NamedList, Counted]("calendar.count", viewer, scan,
+	row[NamedList, Counted]("calendar.count", viewer, scan|fenced,
 		"Counts the calendars that calendar.list would return."),
-	row[CalendarInput, Calendar]("calendar.update", editor, byName|planned,
+	row[CalendarInput, Calendar]("calendar.update", editor, byName|planned|fenced,
 		"Changes the given fields of a calendar.").
 		notNull("name"),
-	row[plannedDelete, Deleted]("calendar.delete", editor, byName|planned,
+	row[plannedDelete, Deleted]("calendar.delete", editor, byName|planned|fenced,
 		"Deletes a calendar that is not in use."),
 
 	row[SecretSet, Secret]("secret.set", editor, TraitSlow|TraitConfidential,
@@ -238,18 +239,18 @@ var operations = []Operation{
 	row[AutomationInput, Automation]("automation.create", editor, planned,
 		"Creates an automation, a sequence of steps.").
 		requires("name", "steps"),
-	row[Get, Automation]("automation.get", viewer, read|byName,
+	row[Get, Automation]("automation.get", viewer, read|byName|fenced,
 		"Returns an automation."),
-	row[NamedList, Page[Automation]]("automation.list", viewer, list,
+	row[NamedList, Page[Automation]]("automation.list", viewer, list|fenced,
 		"Returns a page of automations, newest first."),
-	row[NamedList, Counted]("automation.count", viewer, scan,
+	row[NamedList, Counted]("automation.count", viewer, scan|fenced,
 		"Counts the automations that automation.list would return."),
-	row[AutomationInput, Automation]("automation.update", editor, byName|planned,
+	row[AutomationInput, Automation]("automation.update", editor, byName|planned|fenced,
 		"Changes the given fields of an automation.").
 		notNull("name", "steps"),
-	row[plannedDelete, Deleted]("automation.delete", editor, byName|planned,
+	row[plannedDelete, Deleted]("automation.delete", editor, byName|planned|fenced,
 		"Deletes an automation that is not in use."),
-	row[Call, Run]("automation.run", editor, byName|waits|TraitLateName,
+	row[Call, Run]("automation.run", editor, byName|waits|TraitLateName|fenced,
 		"Runs an automation now.").
 		without("once", "keep_steps", "restart", "repeat", "run_as"),
 
@@ -296,7 +297,7 @@ var operations = []Operation{
 		"Returns a run with its steps and the beginning of its output, or waits for its end."),
 	row[RunList, Page[Run]]("run.list", viewer, list|scoped,
 		"Returns a page of the runs that match the filters, newest first."),
-	row[RunSearch, Page[Run]]("run.search", editor, list,
+	row[RunSearch, Page[Run]]("run.search", editor, list|fenced,
 		"Finds runs by a text in their name, key, data, result, error or output, newest first.").
 		requires("text"),
 	row[RunList, Counted]("run.count", viewer, scan|scoped,
@@ -305,22 +306,22 @@ var operations = []Operation{
 	row[Lineage, LineageView]("run.family", viewer, scan|scoped,
 		"Returns the relatives of a run as a tree: what has started it, and what it has called or enqueued.").
 		requires("id"),
-	row[Timeline, TimelineView]("run.timeline", viewer, scan,
+	row[Timeline, TimelineView]("run.timeline", viewer, scan|fenced,
 		"Returns past runs and future starts, grouped for a chart."),
-	row[Recent, RecentRuns]("run.recent", viewer, scan,
+	row[Recent, RecentRuns]("run.recent", viewer, scan|fenced,
 		"Returns the newest runs of some schedules.").
 		requires("triggers"),
 	row[QueuesInput, Queues]("run.queues", viewer, read|scoped,
 		"Returns the due, blocked, running and retrying runs of each pool, with its slots and a forecast."),
-	row[QueueHistory, QueueHistoryView]("run.queue_history", viewer, scan,
+	row[QueueHistory, QueueHistoryView]("run.queue_history", viewer, scan|fenced,
 		"Returns the arrivals, completions, backlog and delay of a queue over time."),
-	row[Stats, StatsView]("run.stats", viewer, scan,
+	row[Stats, StatsView]("run.stats", viewer, scan|fenced,
 		"Returns the counts and durations of the runs of a schedule or a function."),
-	row[Failures, FailuresView]("run.failures", viewer, scan,
+	row[Failures, FailuresView]("run.failures", viewer, scan|fenced,
 		"Returns failures, grouped by error, and other work that needs attention."),
-	row[Resolve, ResolvedFailure]("run.resolve", editor, byKey|operates,
+	row[Resolve, ResolvedFailure]("run.resolve", editor, byKey|operates|fenced,
 		"Marks a failure, or another entry of run.failures, as resolved."),
-	row[Resolve, ResolvedFailure]("run.reopen", editor, byKey|operates,
+	row[Resolve, ResolvedFailure]("run.reopen", editor, byKey|operates|fenced,
 		"Reopens a resolved failure."),
 	row[RunLogsInput, RunLogs]("run.logs", editor, scan|byName|byKey|waits|scoped,
 		"Returns the output of a run, or waits for more."),
@@ -335,9 +336,9 @@ var operations = []Operation{
 		without("brief", "order"),
 	row[Signal, Run]("run.signal", sender, byName|byKey|TraitItemID|TraitSignals|also,
 		"Sends a signal, such as an approval, to an unfinished run; an approver needs no role to send it by id."),
-	row[Skip, Run]("run.skip", editor, byName|byKey|TraitItemID|operates,
+	row[Skip, Run]("run.skip", editor, byName|byKey|TraitItemID|operates|fenced,
 		"Ends the current wait of a run early."),
-	row[Call, Run]("run.retry", editor, byName|byKey|waits|operates,
+	row[Call, Run]("run.retry", editor, byName|byKey|waits|operates|fenced,
 		"Reruns a run that has ended, as a new run.").
 		without("again"),
 	row[RetryMany, RetriedMany]("run.retry_many", editor, bulk|operates,
@@ -351,6 +352,8 @@ var operations = []Operation{
 	row[UnmatchedInput, Unmatched]("message.unmatched", editor, read,
 		"Returns the subjects of recent messages that matched no rule."),
 
+	row[ReadInput, Projects]("project.list", viewer, scan,
+		"Lists the names of the projects."),
 	row[Deploy, Deployed]("project.deploy", editor, dryRun|TraitSlow,
 		"Stores several changes of a project in one commit: all of them, or none."),
 
@@ -387,7 +390,7 @@ var operations = []Operation{
 		"Returns the drains, and the runs for which they still wait."),
 	row[ClusterResume, Resumed]("cluster.resume", superuser, 0,
 		"Ends the recovery mode that follows a restore."),
-	row[ClusterReload, Reloaded]("cluster.reload", superuser, waits|TraitSlow,
+	row[ClusterReload, Reloaded]("cluster.reload", superuser, waits|TraitSlow|fenced|TraitDeploys,
 		"Makes all nodes and executors read their secrets again."),
 	row[Backup, Backup]("cluster.backup", superuser, read,
 		"Sends a stream to a NATS inbox, as a part of a backup.").

@@ -19,6 +19,8 @@ const (
 	TraitPaged
 	// TraitBulk changes all records that its filters select. It refuses an empty filter.
 	TraitBulk
+	// TraitInProject takes the field project, and then reads no payload and changes no record outside that project.
+	TraitInProject
 
 	// The other traits concern only nodes, and may change in any release.
 
@@ -34,6 +36,8 @@ const (
 	TraitRunsCode
 	// TraitOperates marks a change that operators may make. If a field of it brings data or code, the command must set access.Request.Edit.
 	TraitOperates
+	// TraitDeploys marks an operation of superusers that maintainers may call with the field project.
+	TraitDeploys
 	// TraitGivesLogin marks an operation that lets its caller log in. A narrowed token cannot have it.
 	TraitGivesLogin
 	// TraitElects marks an operation whose response comes after an election.

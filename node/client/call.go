@@ -94,6 +94,13 @@ func (c *Client) Forward(ctx context.Context, from, entity, verb string, body []
 	q := c.newRequest(entity, verb)
 	q.from = from
 	q.body = body
+	if c.fence != nil {
+		var err error
+		q.body, err = c.fence.addTo(q.name(), body)
+		if err != nil {
+			return nil, err
+		}
+	}
 
 	operation := api.OperationOf(q.name())
 	isUnknown := operation.Name == "" // a newer Belfry may have it, so it may wait and write

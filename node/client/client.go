@@ -78,6 +78,7 @@ type Client struct {
 	owned     bool // Close closes the transport
 	// hasStandby says that Config.URL has several addresses.
 	hasStandby bool
+	fence      *fence // nil unless its requests have a project
 }
 
 // New returns a Client on a connection that the caller owns and closes. If the connection is lost, a

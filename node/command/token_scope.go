@@ -25,8 +25,17 @@ func decideInScope(state *projection.State, c Command) ([]eventlog.Event, error)
 		return c.decide(state)
 	}
 
+	by := of.author()
+	if by.Scope.Project != "" {
+		return by.decideInProject(state, c)
+	}
+	return by.decideForToken(state, c)
+}
+
+// decideForToken knows only the commands that a scoped token may send.
+func (by By) decideForToken(state *projection.State, c Command) ([]eventlog.Event, error) {
 	if entity, _ := c.Target(); entity == eventlog.EntityTrigger {
-		return of.author().decideSchedule(state, c)
+		return by.decideSchedule(state, c)
 	}
 	if err := checkScope(state, c); err != nil {
 		return nil, err
@@ -118,7 +127,7 @@ func (by By) checkStart(state *projection.State, function eventlog.Ref, data jso
 
 	further, err := celery.Tasks(name, data)
 	if err != nil {
-		return api.Errorf(api.Forbidden, "data", "Belfry cannot tell which tasks this Celery message starts, because %v: change that, or use a token without a scope", err)
+		return api.Errorf(api.Forbidden, "data", "Belfry cannot tell which tasks this Celery message starts, because %v: change that, or use no project and a token without a scope", err)
 	}
 
 	for _, task := range further {

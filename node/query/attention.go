@@ -157,14 +157,19 @@ func (rd *Reader) attention(ctx context.Context, in api.Failures, since eventlog
 }
 
 // addAttention completes the response of run.failures.
-func (rd *Reader) addAttention(ctx context.Context, in api.Failures, limit int, view *api.FailuresView) error {
+func (rd *Reader) addAttention(ctx context.Context, by Caller, in api.Failures, limit int, view *api.FailuresView) error {
 	s, err := rd.attention(ctx, in, view.Since)
 	if err != nil {
 		return err
 	}
 
-	view.Attention = s.found[:min(len(s.found), limit)]
-	view.MoreAttention = len(s.found) - len(view.Attention)
+	found, err := rd.AttentionInProject(by, s.found) // all projects share the survey
+	if err != nil {
+		return err
+	}
+
+	view.Attention = found[:min(len(found), limit)]
+	view.MoreAttention = len(found) - len(view.Attention)
 	view.AttentionIncomplete = s.incomplete
 	return nil
 }

@@ -3,6 +3,7 @@ package query
 import (
 	"context"
 	"math"
+	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -27,7 +28,7 @@ func (rd *Reader) ListDefinitions(ctx context.Context, by Caller, entity eventlo
 		records = nil // a view may be called again
 		now := rd.present(st)
 		for _, r := range st.Records(entity) {
-			if len(records) <= p.limit && named(r.Header().Name) && (p.last.ID == "" || placeOf(r.Header()).Compare(p.last.Cursor) < 0) {
+			if len(records) <= p.limit && named(r.Header().Name) && by.Scope.InProject(st, r) && (p.last.ID == "" || placeOf(r.Header()).Compare(p.last.Cursor) < 0) {
 				records = append(records, now.complete(recordOf(r, st)))
 			}
 		}
@@ -40,7 +41,12 @@ func (rd *Reader) ListDefinitions(ctx context.Context, by Caller, entity eventlo
 // CountDefinitions counts the records of one kind.
 func (rd *Reader) CountDefinitions(ctx context.Context, by Caller, entity eventlog.Entity, in api.NamedList) (api.Counted, error) {
 	var all []projection.Record
-	err := rd.Read(ctx, by, func(st *projection.State) { all = st.Records(entity) })
+	err := rd.Read(ctx, by, func(st *projection.State) {
+		all = st.Records(entity)
+		if by.Scope.Project != "" {
+			all = slices.DeleteFunc(slices.Clone(all), func(r projection.Record) bool { return !by.Scope.InProject(st, r) })
+		}
+	})
 	n, named := 0, nameFilter(in.Name)
 	for _, r := range all {
 		if named(r.Header().Name) {

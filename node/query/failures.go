@@ -11,6 +11,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/auth/access"
 	"github.com/belfryhq/belfry/node/command/samework"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/node/record/title"
@@ -52,7 +53,10 @@ func (rd *Reader) Failures(ctx context.Context, by Caller, in api.Failures) (any
 		since = eventlog.TimeOf(time.Now().Add(-api.FailuresDefault))
 	}
 	filter := &runFilter{all: selection{runs: true}.endedIn(period{from: since})}
-	if err := rd.Read(ctx, by, func(st *projection.State) { filter.resolutions = resolutions(st) }); err != nil {
+	if err := rd.Read(ctx, by, func(st *projection.State) {
+		filter.resolutions = resolutions(st)
+		filter.all.allowed = by.Scope.Targets(st)
+	}); err != nil {
 		return nil, err
 	}
 	found := map[failureKey]*failure{}
@@ -81,11 +85,12 @@ func (rd *Reader) Failures(ctx context.Context, by Caller, in api.Failures) (any
 		return nil, err
 	}
 	view := api.FailuresView{Since: since, More: len(found) - len(shown), Failures: []api.Failure{}, HistorySince: rd.beginning().shortens(since)}
-	if err := rd.addAttention(ctx, in, limit, &view); err != nil {
+	if err := rd.addAttention(ctx, by, in, limit, &view); err != nil {
 		return nil, err
 	}
 	err = rd.scheduler.Look(func(st *projection.State) {
-		view.Resolved, view.Rules = resolvedFailures(st, since, found), failedRules(st, since)
+		view.Resolved = resolvedFailures(st, filter.all.allowed, since, found)
+		view.Rules = failedRules(st, by.Scope, since)
 		for _, of := range shown {
 			view.Failures = append(view.Failures, of.show(st))
 		}
@@ -94,9 +99,9 @@ func (rd *Reader) Failures(ctx context.Context, by Caller, in api.Failures) (any
 }
 
 // failedRules lists the rules that have failed since a time, and were not changed afterwards. The latest failure comes first.
-func failedRules(st *projection.State, since eventlog.Time) (all []api.FailedRule) {
+func failedRules(st *projection.State, scope access.Scope, since eventlog.Time) (all []api.FailedRule) {
 	for _, r := range st.Rules() {
-		if did := st.Tally(r.ID); did.LastFailed >= max(since, r.ModifiedDate) {
+		if did := st.Tally(r.ID); did.LastFailed >= max(since, r.ModifiedDate) && scope.InProject(st, r) {
 			all = append(all, api.FailedRule{Rule: eventlog.Ref{ID: r.ID, Name: r.Name}, Count: did.Failed, Last: did.LastFailed, Error: did.LastError})
 		}
 	}
@@ -159,7 +164,7 @@ func (f *failure) show(st *projection.State) api.Failure {
 
 // resolvedFailures lists what somebody is done with since a time, the latest first. It leaves out a failure that
 // still needs attention, and notes there if it has come again.
-func resolvedFailures(st *projection.State, since eventlog.Time, found map[failureKey]*failure) []api.ResolvedFailure {
+func resolvedFailures(st *projection.State, allowed *access.Targets, since eventlog.Time, found map[failureKey]*failure) []api.ResolvedFailure {
 	byTarget := resolutions(st)
 	cameAgain := map[failureKey]bool{}
 	for key, again := range found {
@@ -175,7 +180,7 @@ func resolvedFailures(st *projection.State, since eventlog.Time, found map[failu
 	list := []api.ResolvedFailure{}
 	for target, all := range byTarget {
 		for _, said := range all.Resolved {
-			if said.Date >= since && !cameAgain[failureKey{target, said.Failure}] {
+			if said.Date >= since && !cameAgain[failureKey{target, said.Failure}] && allowed.HasAll(target) {
 				list = append(list, showResolved(st, target, said))
 			}
 		}

@@ -25,6 +25,11 @@ func (rd *Reader) Health(ctx context.Context, by Caller, in api.HealthInput) (an
 		return nil, err
 	}
 
+	allowed, err := rd.allowedTargets(ctx, by)
+	if err != nil {
+		return nil, err
+	}
+
 	var tallies map[string]*periodTallies
 	err = rd.query(ctx, by, func(v *snapshot) {
 		from := max(view.Since-(view.Until-view.Since), 1)
@@ -38,7 +43,7 @@ func (rd *Reader) Health(ctx context.Context, by Caller, in api.HealthInput) (an
 			from = view.Since
 		}
 
-		tallies = v.tallyByTarget(from, view.Since, in.Cursor)
+		tallies = v.tallyByTarget(selection{runs: true, allowed: allowed}, from, view.Since, in.Cursor)
 	})
 	if err != nil {
 		return nil, err
@@ -83,10 +88,10 @@ func newHealthView(in api.HealthInput, now time.Time) (view api.HealthView, err 
 }
 
 // tallyByTarget counts the runs that ended since from, apart for those before split. It leaves out targets up to the id after.
-func (v *snapshot) tallyByTarget(from, split eventlog.Time, after string) map[string]*periodTallies {
+func (v *snapshot) tallyByTarget(runs selection, from, split eventlog.Time, after string) map[string]*periodTallies {
 	tallies := map[string]*periodTallies{}
 
-	for e := range v.all(selection{runs: true}.inStats().endedIn(period{from: from})) {
+	for e := range v.all(runs.inStats().endedIn(period{from: from})) {
 		if e.Target <= after {
 			continue
 		}

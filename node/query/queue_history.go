@@ -16,7 +16,11 @@ const stillWaits eventlog.Time = math.MaxInt64
 
 // QueueHistory answers run.queue_history from the index rows of the jobs that were open in its period.
 func (rd *Reader) QueueHistory(ctx context.Context, by Caller, in api.QueueHistory) (any, error) {
-	s, err := rd.inPool(ctx, by, selection{}, in.Pool)
+	allowed, err := rd.allowedTargets(ctx, by)
+	if err != nil {
+		return nil, err
+	}
+	s, err := rd.inPool(ctx, by, selection{allowed: allowed}, in.Pool)
 	if err != nil {
 		return nil, err
 	}

@@ -68,7 +68,7 @@ func (rd *Reader) Check(by Caller) error {
 func (c Caller) allowed(view scheduler.View, refusal *error) scheduler.View {
 	entity, action, _ := strings.Cut(c.Verb, ".")
 	return func(st *projection.State) {
-		if _, *refusal = access.Check(st, access.Request{User: c.User, Entity: eventlog.Entity(entity), Verb: action, AsApprover: c.AsApprover, ByCode: c.ByCode}); *refusal == nil {
+		if _, *refusal = access.Check(st, access.Request{User: c.User, Entity: eventlog.Entity(entity), Verb: action, AsApprover: c.AsApprover, ByCode: c.ByCode, InProject: c.Scope.Project != ""}); *refusal == nil {
 			view(st)
 		}
 	}

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -20,15 +21,18 @@ func (rd *Reader) Recent(ctx context.Context, by Caller, in api.Recent) (any, er
 		return nil, api.Errorf(api.Invalid, "triggers", "these are %d schedules: give at most %d in a request", len(in.Triggers), api.RecentTriggersMax)
 	}
 	var unknown string
+	var refusal error
 	if err := rd.Read(ctx, by, func(st *projection.State) {
 		unknown = "" // a view may be called again
+		refusal = nil
 		for _, id := range in.Triggers {
 			if st.Trigger(id) == nil && st.Deletion(eventlog.EntityTrigger, id).Seq == 0 {
 				unknown = id
 			}
+			refusal = cmp.Or(refusal, by.Scope.CheckProject(st, st.Find(eventlog.EntityTrigger, id)))
 		}
-	}); err != nil {
-		return nil, err
+	}); err != nil || refusal != nil {
+		return nil, cmp.Or(err, refusal)
 	}
 	if unknown != "" {
 		return nil, api.Errorf(api.NotFound, "triggers", "there is no schedule with the id %q: see trigger.list", unknown)

@@ -37,6 +37,9 @@ func (rd *Reader) Stats(ctx context.Context, by Caller, in api.Stats) (any, erro
 // runsOf selects the runs of a function and of a trigger. Both are optional. It also returns the trigger's id.
 func (rd *Reader) runsOf(ctx context.Context, by Caller, function *api.RefInput, trigger string) (s selection, id string, err error) {
 	s.runs = true
+	if s.allowed, err = rd.allowedTargets(ctx, by); err != nil {
+		return s, "", err
+	}
 	if s.target, err = rd.refFilter(ctx, by, eventlog.EntityFunction, "function", function); err != nil {
 		return s, "", err
 	}

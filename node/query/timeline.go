@@ -67,7 +67,7 @@ func (rd *Reader) Timeline(ctx context.Context, by Caller, in api.Timeline) (any
 	}
 	if err := rd.query(ctx, by, func(v *snapshot) {
 		if trigger == "" {
-			t.addItems(v, selection{target: runs.target}.only(projection.Queued))
+			t.addItems(v, selection{target: runs.target, allowed: runs.allowed}.only(projection.Queued))
 		}
 		t.addRuns(v, runs)
 		t.HistorySince = v.begins.shortens(t.Since)

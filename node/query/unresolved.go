@@ -12,6 +12,7 @@ import (
 // unresolved visits the failed runs in the time of a filter that still need attention, the newest first.
 func (v *snapshot) unresolved(f *runFilter) ordered {
 	failed := f.inTime().only(projection.Failed).that(func(e *projection.Entry) bool { return v.needsAttention(f, e) })
+	failed.allowed = f.all.allowed
 	return v.newestFirst(failed, projection.Cursor{})
 }
 

@@ -45,7 +45,11 @@ func (h *runs) failures(ctx context.Context, by query.Caller, in api.Failures) (
 		return nil, err
 	}
 
-	ofNodes := slices.Concat(h.lost.peers.keyAttention(ctx), lost, h.backups())
+	ofNodes, err := h.reader.AttentionInProject(by, slices.Concat(h.lost.peers.keyAttention(ctx), lost, h.backups()))
+	if err != nil {
+		return nil, err
+	}
+
 	shown := min(len(ofNodes), *cmp.Or(in.Limit, new(api.FailuresMax))-len(view.Attention))
 	view.Attention = append(slices.Clip(view.Attention), ofNodes[:shown]...)
 	view.MoreAttention += len(ofNodes) - shown
@@ -56,6 +60,9 @@ func (h *runs) failures(ctx context.Context, by query.Caller, in api.Failures) (
 // dismiss is run.resolve for an entry of attention, or run.reopen unless done is set.
 func (h *runs) dismiss(ctx context.Context, r *request, id string, done bool) (any, error) {
 	if key, ok := losses.ParseID(id); ok {
+		if r.project != "" { // it is about a node
+			return nil, api.ErrNoProject("this entry")
+		}
 		return h.lost.dismiss(ctx, r, key, done)
 	}
 

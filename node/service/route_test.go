@@ -197,6 +197,7 @@ var exampleRequests = []exampleRequest{
 	{"", "cluster.drain", "", `{"name":"nowhere"}`},
 	{"", "cluster.drain", "", `{"undo":true}`},
 	{"", "cluster.drains", "", `{}`},
+	{"", "project.list", "", `{}`},
 	{"", "project.deploy", "", `{"changes":[{"kind":"calendar","create":{"id":"cal_deployed000000001","name":"Deployed"}}]}`},
 	{"", "secret.set", "se", `{"name":"API_KEY","value":"one"}`},
 	{"", "secret.set", "se", `{"name":"API_KEY","value":"one"}`},

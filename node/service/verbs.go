@@ -28,7 +28,9 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 			if table[name] != nil {
 				panic("two handlers carry out " + name) // a test finds it
 			}
-			table[name] = changer.byRole(name, files.checkingUploads(name, changer.withTraits(api.OperationOf(name), changer.encrypting(name, do))))
+
+			operation := api.OperationOf(name)
+			table[name] = changer.withProject(operation, changer.byRole(name, files.checkingUploads(name, changer.withTraits(operation, changer.encrypting(name, do)))))
 		}
 	}
 
@@ -77,7 +79,7 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 	add(access.Cluster, (&drains{scheduler: sched, reader: reader, changer: changer, members: cfg.MemberStatus}).verbs())
 
 	deploys := &deploys{scheduler: sched, reader: reader, changer: changer}
-	add("project", map[string]verb{"deploy": decoded(reader, deploys.deploy)})
+	add("project", map[string]verb{"deploy": decoded(reader, deploys.deploy), "list": queries(reader, reader.Projects)})
 
 	reloads := &reloads{reader: reader, scheduler: sched, peers: cluster.peers, waits: waits, secrets: cfg.secretSource(), addStatus: cfg.Status}
 	add(access.Cluster, map[string]verb{"reload": decoded(reader, reloads.reload)})
@@ -86,6 +88,7 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 
 // withTraits wraps a handler in the steps that its row in the table of operations asks for. The last wrapper runs first.
 func (ch *changer) withTraits(operation api.Operation, do verb) verb {
+	do = ch.namingOwnRecord(operation, do)
 	if operation.Has(api.TraitPlanned) {
 		do = withDryRun(do)
 	}

@@ -196,6 +196,7 @@ func (c *schemaCaller) changeRecords() {
 	c.call("limit.pause", `{"id":"l","group":"x"}`)
 	c.call("item.create", `{"name":"blocked","after":"0s","function":"f","data":{"shop":"x"}}`)
 	c.call("project.deploy", `{"changes":[{"kind":"calendar","create":{"id":"cal_0000000000000001","name":"d"}},{"kind":"limit","update":{"id":%q,"concurrency":2}}]}`, c.ids["limit"])
+	c.call("project.list", `{}`)
 	c.call("project.deploy", `{"changes":[{"kind":"calendar","prune":{"id":"cal_0000000000000002"}}],"dry_run":true}`)
 
 	for _, kind := range api.Kinds() {

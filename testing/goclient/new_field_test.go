@@ -21,6 +21,7 @@ func TestAFieldThatOnlyTheNodeDoesNotKnowNeedsAnUpgrade(t *testing.T) {
 		{"user", "token_create", "onyl", false, api.Invalid},
 		{"function", "update", "applied", false, api.UpgradePending},
 		{"automation", "create", "steps.3.timeout", false, api.UpgradePending},
+		{"item", "cancel_many", "project", false, api.UpgradePending},
 		{"item", "update", "wait", false, api.Invalid},
 		{"project", "deploy", "changes.0.overlap", false, api.UpgradePending},
 		{"project", "deploy", "changes.0.overlop", false, api.Invalid},

@@ -205,6 +205,7 @@ func verbs() map[string]struct {
 		"cluster.status":        {func(x ctx, c c) error { return errorOf(c.ClusterStatus(x)) }, `{}`, false},
 		"cluster.remove":        {func(x ctx, c c) error { return errorOf(c.RemoveNode(x, "n4")) }, `{"name":"n4"}`, true},
 		"cluster.record_backup": {func(x ctx, c c) error { return c.RecordBackup(x, api.RecordBackup{Seq: 7, Bytes: 9}) }, `{"seq":7,"bytes":9}`, true},
+		"project.list":          {func(x ctx, c c) error { return errorOf(c.Projects(x)) }, `{}`, false},
 		"project.deploy":        {func(x ctx, c c) error { return errorOf(c.Deploy(x, api.Deploy{})) }, `{"changes":[]}`, true},
 		"cluster.settings":      {func(x ctx, c c) error { return errorOf(c.ClusterSettings(x)) }, `{}`, false},
 		"cluster.reload":        {func(x ctx, c c) error { return errorOf(c.ReloadCluster(x)) }, `{}`, true},

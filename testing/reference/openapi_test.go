@@ -26,7 +26,8 @@ func TestOpenAPIFollowsTheTable(t *testing.T) {
 func TestTheWebUIKnowsTheTraitsOfOperations(t *testing.T) {
 	text := "// Written by make generate. Change the table of operations in node/api instead.\n" +
 		operationSet("reads", "The operations that change nothing.", api.TraitRead) +
-		operationSet("bulkChanges", "The operations that change all records that their filters select.", api.TraitBulk)
+		operationSet("bulkChanges", "The operations that change all records that their filters select.", api.TraitBulk) +
+		operationSet("inProject", "The operations that take the field project.", api.TraitInProject)
 
 	checkGenerated(t, "../../node/web/ui/src/operations.ts", text)
 }

@@ -34,7 +34,7 @@ func typeScript() string {
 		api.FunctionVersions{}, api.Previewed{}, api.RunLogs{}, api.RunFiles{}, api.TimelineView{}, api.StatsView{}, api.HealthView{}, api.FailuresView{}, api.RetriedMany{}, api.UserDeleted{},
 		api.FunctionCallers{}, api.HistoryLimits{}, api.Secrets{}, api.RekeyProgress{}, api.Variables{}, api.StoredVariables{},
 		api.CanceledMany{}, api.UpdatedMany{}, api.ClusterStatus{}, api.Executors{}, api.AuditVerdict{}, api.AuditedRecords{}, api.RuleTested{}, api.RuleMessages{}, api.Sent{}, api.Unmatched{}, api.HookDeliveries{}, api.FunctionTemplate{},
-		api.Session{}, api.Link{}, api.Roles{}, api.Tokens{}, api.NewTokenInfo{}, api.Reloaded{}, api.Identities{}, api.IdentityChange{},
+		api.Session{}, api.Link{}, api.Roles{}, api.Projects{}, api.Tokens{}, api.NewTokenInfo{}, api.Reloaded{}, api.Identities{}, api.IdentityChange{},
 	} {
 		w.name(reflect.TypeOf(response))
 	}

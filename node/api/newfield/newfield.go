@@ -61,6 +61,8 @@ func takes(operation api.Operation, request []byte, path []string) bool {
 	switch {
 	case operation.Request == nil, slices.Contains(operation.Fields.Unused, path[0]):
 		return false
+	case path[0] == api.FieldProject && operation.Has(api.TraitInProject):
+		return true
 	case path[0] == "wait" && !operation.Has(api.TraitWaits):
 		return false
 	case operation.Request == reflect.TypeFor[api.Deploy]() && len(path) > 2 && changeTakes(changesOf(request), path[1], path[2:]):

@@ -25,6 +25,8 @@ type Request struct {
 	AsApprover bool
 	// ByCode says that the code of an open attempt asks, as its user. It needs no role, since an editor has chosen that code.
 	ByCode bool
+	// InProject says that the request names a project.
+	InProject bool
 }
 
 // Edit is the part of a request that needs an editor.
@@ -43,7 +45,7 @@ func Check(state *projection.State, r Request) (*projection.User, error) {
 	if caller.Successor != "" && !r.ByCode && r.Entity != eventlog.EntityMessage { // their hooks deliver until they are handed over
 		return nil, api.Errorf(api.Forbidden, "", "%s is being deleted: ask as another user", caller.ID)
 	}
-	if !r.AsApprover && !r.ByCode && !May(caller, r.operation()) {
+	if !r.AsApprover && !r.ByCode && !May(caller, r.operation()) && !r.deploys(caller) {
 		return nil, errRole(caller, r.operation())
 	}
 	if r.Edit != nil && RoleOf(caller) == Operator {
@@ -59,6 +61,11 @@ func Check(state *projection.State, r Request) (*projection.User, error) {
 }
 
 func (r Request) operation() string { return string(r.Entity) + "." + r.Verb }
+
+// deploys reports whether a maintainer asks for a part of deploying a project.
+func (r Request) deploys(caller *projection.User) bool {
+	return r.InProject && RoleOf(caller) == Maintainer && api.OperationOf(r.operation()).Has(api.TraitDeploys)
+}
 
 // operates reports whether the request leaves code and data as they are.
 func (r Request) operates() bool {
@@ -101,6 +108,8 @@ func errRole(caller *projection.User, verb string) error {
 	switch least, known := LeastRole(verb); {
 	case !known:
 		return api.Errorf(api.Forbidden, "", "no role may do %s: see belfry docs roles", verb)
+	case api.OperationOf(verb).Has(api.TraitDeploys):
+		return api.Errorf(api.Forbidden, "", "only a superuser may do %s, or a maintainer who names a project: ask as one of them", verb)
 	case least == Superuser:
 		return api.Errorf(api.Forbidden, "", "only a superuser may do %s: ask one, or ask as one", verb)
 	default:

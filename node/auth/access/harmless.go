@@ -23,8 +23,9 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[eventlog.Trace]():   "traceparent",             // a caller may put any text into tracestate
 		reflect.TypeFor[api.Counted]():      "count next searched history_since",
 
-		reflect.TypeFor[api.User]():  meta + "first_name last_name is_superuser",
-		reflect.TypeFor[api.Roles](): "roles",
+		reflect.TypeFor[api.User]():     meta + "first_name last_name is_superuser",
+		reflect.TypeFor[api.Projects](): "projects",
+		reflect.TypeFor[api.Roles]():    "roles",
 
 		reflect.TypeFor[api.Function](): meta + owned + `description version timeout memory_limit retry retry_on no_retry_on confidential on_failure on_executor_loss pool isolation
 			keep_worker runs_per_worker kill_after slots sandbox cpu_limit process_limit file_limit file_size_limit output_limit advice paused task built_in`,

@@ -31,6 +31,7 @@ var traits = []struct {
 	{api.TraitDryRun, "dry_run"},
 	{api.TraitPaged, "paged"},
 	{api.TraitBulk, "bulk"},
+	{api.TraitInProject, "in_project"},
 }
 
 func traitNames(op api.Operation) []string {

@@ -46,6 +46,9 @@ func (c *components) request(op api.Operation) *schema {
 	c.applyFieldRules(op, s)
 
 	allowNull(s, notNull(op))
+	if op.Has(api.TraitInProject) {
+		s.Properties.Set(api.FieldProject, described(typed("string"), "limits the request to this [project](../projects.md#work-in-one-project)"))
+	}
 	return s
 }
 

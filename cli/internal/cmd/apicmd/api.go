@@ -61,6 +61,12 @@ func run(ctx context.Context, s *cmdkit.Session) error {
 	}
 
 	operation := strings.ReplaceAll(s.Arg(), "-", "_") // commands spell it create-many
+	if api.OperationOf(operation).Has(api.TraitBulk) {
+		if err := s.RefuseEmptyProject(); err != nil {
+			return err
+		}
+	}
+
 	response, err := client.Call[jsontext.Value](ctx, s.Conn, operation, request)
 	if err != nil {
 		return err

@@ -35,7 +35,7 @@ func Apply() cmdkit.Command {
 	var module, name string
 	var importer appImporter
 	return cmdkit.Command{
-		Name: "apply", Usage: "deploy a project: create and update records to match its files", Argument: "[DIR]",
+		Name: "apply", AllProjects: true, Usage: "deploy a project: create and update records to match its files", Argument: "[DIR]",
 		Notes: `DIR contains belfry.toml, with project = "NAME" and tables such as [[trigger]]. A .py file with [tool.belfry] is a function.
 In belfry.toml, [defaults] has settings for all functions, source_root names the folder of your packages, and exclude leaves files out.
 With app = "MODULE" or --app, apply imports an application, and stores its tasks with their rate limits and schedules.

@@ -15,7 +15,7 @@ import (
 func Export() cmdkit.Command {
 	var options project.ExportOptions
 	return cmdkit.Command{
-		Name: "export", Usage: "write Belfry's records as a project, or write manual changes back into a project's files", Argument: "DIR",
+		Name: "export", AllProjects: true, Usage: "write Belfry's records as a project, or write manual changes back into a project's files", Argument: "DIR",
 		Notes: `If DIR has a belfry.toml, export writes the fields that were changed manually into their files. It leaves out pauses.
 Otherwise it writes a new project with all functions, schedules, rules, limits, calendars and automations.`,
 		Example: "belfry export shop\nbelfry export . --all",

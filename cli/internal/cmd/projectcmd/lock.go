@@ -24,7 +24,7 @@ type lockOptions struct {
 func Lock() cmdkit.Command {
 	var opts lockOptions
 	return cmdkit.Command{
-		Name: "lock", Usage: "write the exact versions of the packages beside each function of a project", Argument: "DIR",
+		Name: "lock", AllProjects: true, Usage: "write the exact versions of the packages beside each function of a project", Argument: "DIR",
 		Notes: `The lock of report.py is report.lock, and that of [defaults] is belfry.lock. Keep them in git: then every Belfry installs the same versions.
 An executor of the function's pool resolves the dependencies. Belfry stores nothing before belfry apply.
 If uv has written report.py.lock for the script, report.lock gets its versions.`,

@@ -28,6 +28,8 @@ type Command struct {
 	SeveralArguments bool
 	// ChangesMany says that its flags select what it changes: see bind.Flags.RefuseEmptyFilters.
 	ChangesMany bool
+	// AllProjects says that it must see all records, so it takes no project from the global flag or the environment.
+	AllProjects bool
 	// Completions are what a shell offers for the first argument.
 	Completions []string
 }
@@ -90,6 +92,9 @@ func (cmd Command) execute(p *program, parsed *cli.Context) error {
 	s := p.newSession(parsed)
 	defer s.Conn.Close()
 
+	if err := cmd.chooseProject(s); err != nil {
+		return err
+	}
 	if err := cmd.Flags.Read(parsed, s.Files, s.Term.Now); err != nil {
 		return err
 	}

@@ -32,6 +32,8 @@ func (o *globalOptions) flags() bind.Flags {
 		bind.String(&o.conn.Fingerprint, "fingerprint", "accept only Belfry's own certificate with this `FINGERPRINT`").Env("BELFRY_FINGERPRINT"),
 		bind.OptionalBool(&o.conn.AllowUnencrypted, "allow-unencrypted", "send the token of belfry login or BELFRY_TOKEN to another machine without TLS").
 			Env("BELFRY_ALLOW_UNENCRYPTED"),
+		bind.String(&o.conn.Project, "project", "see and change only the records of the project with this `NAME`").
+			NotEmpty().DefaultText(projectVariable + ", else all records"),
 		bind.String(&o.output, "output", "`FORMAT` of the output: table, or json for programs").Alias("o").Default(outputTable),
 		bind.String(&o.conn.RequestID, "request-id", "an `ID` that makes a change idempotent: Belfry applies requests with the same id only once within ten minutes"),
 	}

@@ -28,6 +28,9 @@ type Options struct {
 	Fingerprint      string
 	AllowUnencrypted *bool // nil if the flag is absent
 	RequestID        string
+	// Project limits the requests, unless it is "". With ProjectIsDefault, operations that take no project are sent without it.
+	Project          string
+	ProjectIsDefault bool
 
 	// A given flag or variable comes before the kept login, and a default after it.
 	URLGiven, PrefixGiven, UserGiven bool
@@ -112,7 +115,7 @@ const slowConnectMax = 10 * time.Second
 // Client returns the client that is connected.
 func (c *Connection) Client(ctx context.Context) (*client.Client, error) {
 	if c.connected != nil {
-		return c.connected, nil
+		return c.inProject(), nil
 	}
 	cfg, err := c.Config()
 	if err != nil {
@@ -124,7 +127,17 @@ func (c *Connection) Client(ctx context.Context) (*client.Client, error) {
 		return nil, err
 	}
 	c.Prefix = c.connected.Prefix()
-	return c.connected, nil
+	return c.inProject(), nil
+}
+
+func (c *Connection) inProject() *client.Client {
+	switch {
+	case c.Options.Project == "":
+		return c.connected
+	case c.Options.ProjectIsDefault:
+		return c.connected.WithProjectWhereTaken(c.Options.Project)
+	}
+	return c.connected.WithProject(c.Options.Project)
 }
 
 // Connect connects, and gives a slow NATS server a second, longer try.

@@ -1032,6 +1032,10 @@ export interface Progress {
   note?: string
 }
 
+export interface Projects {
+  projects: string[]
+}
+
 export interface Queue {
   id: string
   pool?: string

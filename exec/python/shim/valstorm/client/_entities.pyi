@@ -82,6 +82,7 @@ class FunctionOperations:
         self, id: _String = ..., *,
         name: _String = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Function:
         """Returns a function.
@@ -90,6 +91,7 @@ class FunctionOperations:
             id: the id or the name of the function
             name: the whole name, in place of `id`
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     def list(
         self, *,
@@ -97,6 +99,7 @@ class FunctionOperations:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> FunctionPage:
         """Returns a page of functions, newest first.
@@ -106,6 +109,7 @@ class FunctionOperations:
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
+            project: limits the request to this project
         """
     def count(
         self, *,
@@ -113,6 +117,7 @@ class FunctionOperations:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Counted:
         """Counts the functions that function.list would return.
@@ -122,6 +127,7 @@ class FunctionOperations:
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
+            project: limits the request to this project
         """
     def update(
         self, id: _String, *,
@@ -157,6 +163,7 @@ class FunctionOperations:
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
         version: int | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Function:
         """Changes the given fields of a function; new code becomes a new version.
@@ -195,12 +202,14 @@ class FunctionOperations:
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
             version: read-only: only its current value is accepted
+            project: limits the request to this project
         """
     def delete(
         self, id: _String, *,
         if_revision: int | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Deleted:
         """Deletes a function that is not in use.
@@ -210,6 +219,7 @@ class FunctionOperations:
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: ids of functions, automations and calendars that a dry run treats as existing
+            project: limits the request to this project
         """
     def callers(
         self, *,
@@ -228,6 +238,7 @@ class FunctionOperations:
         since: _String | None = ...,
         cursor: _String | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> HealthView:
         """Returns the runs, failures and durations of each function, in a period and in the one before.
@@ -236,12 +247,14 @@ class FunctionOperations:
             since: the start of the period, which ends now; default: 24 hours ago
             cursor: the next of the previous response
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     def versions(
         self, id: _String = ..., *,
         name: _String = ...,
         cursor: _String | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> FunctionVersions:
         """Returns a page of the versions of a function's code, oldest first.
@@ -251,6 +264,7 @@ class FunctionOperations:
             name: the whole name, in place of `id`
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     def run(
         self, id: _String, *,
@@ -260,6 +274,7 @@ class FunctionOperations:
         try_: bool | None = ...,
         key: _String | None = ...,
         again: Literal["refuse", "keep", "replace"] | _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Run:
         """Runs a function now.
@@ -272,6 +287,7 @@ class FunctionOperations:
             try_: marks a test run: run.failures leaves out its failure
             key: the idempotency key of the new run. In run.retry, it selects the old run in place of `id`
             again: says what happens while an unfinished item or run has the same key. Defaults to refuse
+            project: limits the request to this project
         """
     def run_draft(
         self, id: _String, *,
@@ -283,6 +299,7 @@ class FunctionOperations:
         settings: _Object | None = ...,
         with_retries: bool | None = ...,
         wait: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Run:
         """Runs unsaved code once with the settings of a function, whose saved version stays live.
@@ -297,6 +314,7 @@ class FunctionOperations:
             settings: changes fields such as env and timeout for this run, as function.update would. Defaults to the saved ones
             with_retries: applies the function's retry. By default, the first failure ends the run
             wait: how long the response may wait for the end of the run, such as 30s
+            project: limits the request to this project
         """
     def parameters(
         self, *,
@@ -344,6 +362,7 @@ class FunctionOperations:
         self, id: _String, *,
         if_revision: int | None = ...,
         reason: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Function:
         """Pauses a function, so that its runs stay queued.
@@ -352,11 +371,13 @@ class FunctionOperations:
             id: the id or the name of the function
             if_revision: the request is a `conflict` if the record has changed since this revision
             reason: the reason, for people
+            project: limits the request to this project
         """
     def resume(
         self, id: _String, *,
         if_revision: int | None = ...,
         reason: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Function:
         """Ends the pause or the snooze of a function, so that its runs start again.
@@ -365,6 +386,7 @@ class FunctionOperations:
             id: the id or the name of the function
             if_revision: the request is a `conflict` if the record has changed since this revision
             reason: the reason, for people
+            project: limits the request to this project
         """
 
 class TriggerOperations:
@@ -395,6 +417,7 @@ class TriggerOperations:
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Trigger:
         """Creates a schedule, which runs a function or an automation at the times of a cron expression.
@@ -426,11 +449,13 @@ class TriggerOperations:
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
+            project: limits the request to this project
         """
     def get(
         self, id: _String = ..., *,
         name: _String = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Trigger:
         """Returns a schedule.
@@ -439,6 +464,7 @@ class TriggerOperations:
             id: the id or the name of the schedule
             name: the whole name, in place of `id`
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     def list(
         self, *,
@@ -449,6 +475,7 @@ class TriggerOperations:
         function: _String | RefByID | _Object | None = ...,
         name: _String | None = ...,
         time_zone: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> TriggerPage:
         """Returns a page of schedules, newest first.
@@ -461,6 +488,7 @@ class TriggerOperations:
             function: selects the schedules of this function or automation
             name: a part of the name, in upper or lower case
             time_zone: selects the schedules in this time zone, such as Europe/Berlin or UTC
+            project: limits the request to this project
         """
     def count(
         self, *,
@@ -471,6 +499,7 @@ class TriggerOperations:
         function: _String | RefByID | _Object | None = ...,
         name: _String | None = ...,
         time_zone: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Counted:
         """Counts the schedules that trigger.list would return.
@@ -483,6 +512,7 @@ class TriggerOperations:
             function: selects the schedules of this function or automation
             name: a part of the name, in upper or lower case
             time_zone: selects the schedules in this time zone, such as Europe/Berlin or UTC
+            project: limits the request to this project
         """
     def update(
         self, id: _String, *,
@@ -515,6 +545,7 @@ class TriggerOperations:
         anchor: _Time | None = ...,
         served_until: _Time | None = ...,
         next_run: _Time | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Trigger:
         """Changes the given fields of a schedule.
@@ -550,12 +581,14 @@ class TriggerOperations:
             anchor: read-only: only its current value is accepted
             served_until: read-only: only its current value is accepted
             next_run: read-only: only its current value is accepted
+            project: limits the request to this project
         """
     def delete(
         self, id: _String, *,
         if_revision: int | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Deleted:
         """Deletes a schedule, and cancels its queued runs.
@@ -565,12 +598,14 @@ class TriggerOperations:
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: ids of functions, automations and calendars that a dry run treats as existing
+            project: limits the request to this project
         """
     def pause(
         self, id: _String, *,
         if_revision: int | None = ...,
         reason: _String | None = ...,
         until: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Trigger:
         """Pauses a schedule, until a given time or until it is resumed.
@@ -580,11 +615,13 @@ class TriggerOperations:
             if_revision: the request is a `conflict` if the record has changed since this revision
             reason: the reason, for people
             until: when Belfry resumes a paused schedule. Without an offset it is local to the schedule
+            project: limits the request to this project
         """
     def resume(
         self, id: _String, *,
         if_revision: int | None = ...,
         reason: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Trigger:
         """Resumes a paused schedule.
@@ -593,12 +630,14 @@ class TriggerOperations:
             id: the id or the name of the schedule
             if_revision: the request is a `conflict` if the record has changed since this revision
             reason: the reason, for people
+            project: limits the request to this project
         """
     def run(
         self, id: _String, *,
         data: _Object | None = ...,
         wait: _String | None = ...,
         overlap: Literal["skip", "allow", "queue"] | _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Run:
         """Starts a manual run of a schedule now.
@@ -608,6 +647,7 @@ class TriggerOperations:
             data: replaces the schedule's data for this run
             wait: how long the response may wait, such as `30s`
             overlap: replaces the schedule's overlap for this run. With "skip" the request is refused while another run of the schedule has not ended
+            project: limits the request to this project
         """
     def preview(
         self, id: _String = ..., *,
@@ -618,6 +658,7 @@ class TriggerOperations:
         count: int | None = ...,
         from_: _String | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Previewed:
         """Returns the next due times of a schedule or of a cron expression.
@@ -631,6 +672,7 @@ class TriggerOperations:
             count: how many times to return, at most `1000`; default: `5`
             from_: only due times after this time, or from this date on; default: now
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     def ledger(
         self, id: _String, *,
@@ -639,6 +681,7 @@ class TriggerOperations:
         limit: int | None = ...,
         cursor: _String | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Ledger:
         """Lists what became of each due time of a schedule in a period, with totals and all changes.
@@ -650,6 +693,7 @@ class TriggerOperations:
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     def backfill(
         self, id: _String, *,
@@ -662,6 +706,7 @@ class TriggerOperations:
         repeat: bool | None = ...,
         ignore_other_runs: bool | None = ...,
         restart: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Backfilled:
         """Runs a schedule for the due times of a past period that are not done, or cancels such a backfill.
@@ -677,6 +722,7 @@ class TriggerOperations:
             repeat: runs all due times from their beginning, even those that are done. With `missing`, it starts although runs, such as manual or timed-out ones, may have done the work. A dry run names them
             ignore_other_runs: needs `missing`, and then means the same as `repeat`
             restart: runs each time from its beginning, without its finished steps. With `missing`, such steps need `repeat` too
+            project: limits the request to this project
         """
     def settle(
         self, id: _String, *,
@@ -684,6 +730,7 @@ class TriggerOperations:
         run: _String | None = ...,
         reason: _String | None = ...,
         undo: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> LedgerRow:
         """Assigns a completed run to a due time of a schedule, or waives that time with a reason.
@@ -694,6 +741,7 @@ class TriggerOperations:
             run: the id of a completed run that has done the work, such as a manual one
             reason: why the due time needs no run; optional beside `run`
             undo: takes the settlement back, in place of `run` and `reason`
+            project: limits the request to this project
         """
 
 class ItemOperations:
@@ -718,6 +766,7 @@ class ItemOperations:
         timeout: _Duration | None = ...,
         trace: TraceInput | _Object | None = ...,
         wait: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Item:
         """Schedules one run of a function or an automation.
@@ -743,23 +792,27 @@ class ItemOperations:
             timeout: how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application
             trace: its W3C trace context. In a create, it replaces the headers `traceparent` and `tracestate`. It never changes
             wait: how long the response to a create may wait for the end of the item, such as 30s
+            project: limits the request to this project
         """
     def create_many(
         self, *,
         items: Sequence[ItemCreateRequest | _Object],
         stop_at_error: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> ItemResults:
         """Schedules many items, and returns a record or an error for each.
 
         Args:
-            items: without `wait`; each succeeds or fails on its own, unless `stop_at_error` is set
+            items: without `wait` and `project`; each succeeds or fails on its own, unless `stop_at_error` is set
             stop_at_error: stores no item after the first refused one, whose error is then the last of the results
+            project: limits the request to this project
         """
     def replace_many(
         self, *,
         items: Sequence[Any],
         replaces: Sequence[_String],
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> ItemResults:
         """Schedules many items, each in place of a queued one that has not started.
@@ -767,6 +820,7 @@ class ItemOperations:
         Args:
             items: as for create_many
             replaces: has the id of a queued item for each of `items`, or "" for one that replaces none
+            project: limits the request to this project
         """
     def upload(
         self, *,
@@ -775,6 +829,7 @@ class ItemOperations:
         sha256: _String,
         offset: int | None = ...,
         data: _String,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Uploaded:
         """Stores a part of a value that is too large for the data of an item.
@@ -785,6 +840,7 @@ class ItemOperations:
             sha256: the hash of that JSON, in lowercase hexadecimal
             offset: 0 at first, and then next of the last response
             data: 512 KiB from the offset on, or the rest, in base64
+            project: limits the request to this project
         """
     def get(
         self, id: _String = ..., *,
@@ -793,6 +849,7 @@ class ItemOperations:
         strong: bool | None = ...,
         wait: _String | None = ...,
         decrypt: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Item:
         """Returns an item, or waits for its end.
@@ -804,6 +861,7 @@ class ItemOperations:
             strong: makes the read linearizable, even during a network partition
             wait: how long the response may wait, such as `30s`
             decrypt: asks for the true data and result of a task. Only the user who has created the item gets them
+            project: limits the request to this project
         """
     def list(
         self, *,
@@ -826,6 +884,7 @@ class ItemOperations:
         partial: bool | None = ...,
         expired_since: _String | None = ...,
         brief: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> ItemPage:
         """Returns a page of the items that match the filters.
@@ -850,6 +909,7 @@ class ItemOperations:
             partial: lets a list with the filter "name" respond at once, as a search does: a page may be short or empty and still have a next
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
             brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
+            project: limits the request to this project
         """
     def search(
         self, *,
@@ -874,6 +934,7 @@ class ItemOperations:
         brief: bool | None = ...,
         text: _String,
         argument: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> ItemPage:
         """Finds items by a text in their name, key, data, result, error or output.
@@ -900,6 +961,7 @@ class ItemOperations:
             brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
             text: the text to find, in upper or lower case
             argument: finds only those with an argument that equals `text`, as a whole string or number
+            project: limits the request to this project
         """
     def count(
         self, *,
@@ -921,6 +983,7 @@ class ItemOperations:
         where: _Object | None = ...,
         partial: bool | None = ...,
         expired_since: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Counted:
         """Counts the items that item.list would return.
@@ -944,6 +1007,7 @@ class ItemOperations:
             where: selects by values in the data, such as {"customer.id": 5}
             partial: lets a list with the filter "name" respond at once, as a search does: a page may be short or empty and still have a next
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
+            project: limits the request to this project
         """
     def update(
         self, id: _String = ..., *,
@@ -968,6 +1032,7 @@ class ItemOperations:
         scheduled_by: _String | None = ...,
         count: int | None = ...,
         led_by: Sequence[_String] | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Item:
         """Changes the given fields of a queued item.
@@ -995,6 +1060,7 @@ class ItemOperations:
             scheduled_by: read-only: only its current value is accepted
             count: read-only: only its current value is accepted
             led_by: read-only: only its current value is accepted
+            project: limits the request to this project
         """
     def update_many(
         self, *,
@@ -1011,6 +1077,7 @@ class ItemOperations:
         without_built_in: bool | None = ...,
         set: ItemMoveInput | _Object,
         dry_run: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> UpdatedMany:
         """Moves all queued items that match the filters to another time.
@@ -1029,10 +1096,12 @@ class ItemOperations:
             without_built_in: leaves out the items of built-in tasks, such as celery.chord_unlock, unless they have failed
             set: the new time
             dry_run: stores nothing, and shows what the request would do
+            project: limits the request to this project
         """
     def start(
         self, id: _String = ..., *,
         key: _String = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Item:
         """Makes a queued item due now, and changes nothing else.
@@ -1040,11 +1109,13 @@ class ItemOperations:
         Args:
             id: the id or the name of the item
             key: in place of `id`
+            project: limits the request to this project
         """
     def cancel(
         self, id: _String = ..., *,
         key: _String = ...,
         reason: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Item:
         """Cancels a queued item.
@@ -1053,6 +1124,7 @@ class ItemOperations:
             id: the id or the name of the item
             key: in place of `id`
             reason: the reason, for people
+            project: limits the request to this project
         """
     def cancel_many(
         self, *,
@@ -1069,6 +1141,7 @@ class ItemOperations:
         without_built_in: bool | None = ...,
         reason: _String | None = ...,
         dry_run: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> CanceledMany:
         """Cancels all queued items that match the filters.
@@ -1087,6 +1160,7 @@ class ItemOperations:
             without_built_in: leaves out the items of built-in tasks, such as celery.chord_unlock, unless they have failed
             reason: the reason, for people
             dry_run: stores nothing, and shows what the request would do
+            project: limits the request to this project
         """
 
 class RuleOperations:
@@ -1113,6 +1187,7 @@ class RuleOperations:
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Rule:
         """Creates a rule, which turns messages or events into items.
@@ -1140,11 +1215,13 @@ class RuleOperations:
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
+            project: limits the request to this project
         """
     def get(
         self, id: _String = ..., *,
         name: _String = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Rule:
         """Returns a rule.
@@ -1153,6 +1230,7 @@ class RuleOperations:
             id: the id or the name of the rule
             name: the whole name, in place of `id`
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     def list(
         self, *,
@@ -1160,6 +1238,7 @@ class RuleOperations:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> RulePage:
         """Returns a page of rules, newest first.
@@ -1169,6 +1248,7 @@ class RuleOperations:
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
+            project: limits the request to this project
         """
     def count(
         self, *,
@@ -1176,6 +1256,7 @@ class RuleOperations:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Counted:
         """Counts the rules that rule.list would return.
@@ -1185,6 +1266,7 @@ class RuleOperations:
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
+            project: limits the request to this project
         """
     def update(
         self, id: _String, *,
@@ -1210,6 +1292,7 @@ class RuleOperations:
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Rule:
         """Changes the given fields of a rule.
@@ -1238,6 +1321,7 @@ class RuleOperations:
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
+            project: limits the request to this project
         """
     def delete(
         self, id: _String, *,
@@ -1245,6 +1329,7 @@ class RuleOperations:
         cancel_items: bool | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Deleted:
         """Deletes a rule that is not in use, or cancels its queued items on request.
@@ -1255,12 +1340,14 @@ class RuleOperations:
             cancel_items: cancels the rule's items that have not begun. Without it, a rule with such items is in use
             dry_run: checks the request, and stores nothing
             assume: ids of functions, automations and calendars that a dry run treats as existing
+            project: limits the request to this project
         """
     def pause(
         self, id: _String, *,
         if_revision: int | None = ...,
         reason: _String | None = ...,
         keep_messages: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Rule:
         """Pauses a rule, which keeps its messages until it is resumed.
@@ -1270,11 +1357,13 @@ class RuleOperations:
             if_revision: the request is a `conflict` if the record has changed since this revision
             reason: the reason, for people
             keep_messages: lets a paused rule continue to create items, which wait for the resume. Defaults to true, and false drops the messages. For a rule that is already paused, it defaults to the present value
+            project: limits the request to this project
         """
     def resume(
         self, id: _String, *,
         if_revision: int | None = ...,
         reason: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Rule:
         """Resumes a paused rule.
@@ -1283,6 +1372,7 @@ class RuleOperations:
             id: the id or the name of the rule
             if_revision: the request is a `conflict` if the record has changed since this revision
             reason: the reason, for people
+            project: limits the request to this project
         """
     def test(
         self, id: _String = ..., *,
@@ -1533,6 +1623,7 @@ class LimitOperations:
         self, id: _String = ..., *,
         name: _String = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Limit:
         """Returns a limit with its current use.
@@ -1541,6 +1632,7 @@ class LimitOperations:
             id: the id or the name of the limit
             name: the whole name, in place of `id`
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     def list(
         self, *,
@@ -1548,6 +1640,7 @@ class LimitOperations:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> LimitPage:
         """Returns a page of limits, newest first.
@@ -1557,6 +1650,7 @@ class LimitOperations:
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
+            project: limits the request to this project
         """
     def count(
         self, *,
@@ -1564,6 +1658,7 @@ class LimitOperations:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Counted:
         """Counts the limits that limit.list would return.
@@ -1573,6 +1668,7 @@ class LimitOperations:
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
+            project: limits the request to this project
         """
     def update(
         self, id: _String, *,
@@ -1590,6 +1686,7 @@ class LimitOperations:
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Limit:
         """Changes the given fields of a limit.
@@ -1610,12 +1707,14 @@ class LimitOperations:
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
+            project: limits the request to this project
         """
     def delete(
         self, id: _String, *,
         if_revision: int | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Deleted:
         """Deletes a limit.
@@ -1625,6 +1724,7 @@ class LimitOperations:
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: ids of functions, automations and calendars that a dry run treats as existing
+            project: limits the request to this project
         """
     def pause(
         self, id: _String, *,
@@ -1632,6 +1732,7 @@ class LimitOperations:
         group: _String | None = ...,
         until: _String | None = ...,
         reason: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Limit:
         """Keeps the runs of a limit, or of one of its groups, from starting.
@@ -1642,12 +1743,14 @@ class LimitOperations:
             group: one group; default: the whole limit
             until: the time at which the pause ends; default: at limit.resume
             reason: the reason, for people
+            project: limits the request to this project
         """
     def resume(
         self, id: _String, *,
         if_revision: int | None = ...,
         group: _String | None = ...,
         reason: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Limit:
         """Resumes a limit, or one of its groups.
@@ -1657,6 +1760,7 @@ class LimitOperations:
             if_revision: the request is a `conflict` if the record has changed since this revision
             group: one group; default: the whole limit
             reason: the reason, for people
+            project: limits the request to this project
         """
 
 class CalendarOperations:
@@ -1687,6 +1791,7 @@ class CalendarOperations:
         self, id: _String = ..., *,
         name: _String = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Calendar:
         """Returns a calendar.
@@ -1695,6 +1800,7 @@ class CalendarOperations:
             id: the id or the name of the calendar
             name: the whole name, in place of `id`
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     def list(
         self, *,
@@ -1702,6 +1808,7 @@ class CalendarOperations:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> CalendarPage:
         """Returns a page of calendars, newest first.
@@ -1711,6 +1818,7 @@ class CalendarOperations:
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
+            project: limits the request to this project
         """
     def count(
         self, *,
@@ -1718,6 +1826,7 @@ class CalendarOperations:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Counted:
         """Counts the calendars that calendar.list would return.
@@ -1727,6 +1836,7 @@ class CalendarOperations:
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
+            project: limits the request to this project
         """
     def update(
         self, id: _String, *,
@@ -1738,6 +1848,7 @@ class CalendarOperations:
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Calendar:
         """Changes the given fields of a calendar.
@@ -1752,12 +1863,14 @@ class CalendarOperations:
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
+            project: limits the request to this project
         """
     def delete(
         self, id: _String, *,
         if_revision: int | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Deleted:
         """Deletes a calendar that is not in use.
@@ -1767,6 +1880,7 @@ class CalendarOperations:
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: ids of functions, automations and calendars that a dry run treats as existing
+            project: limits the request to this project
         """
 
 class SecretOperations:
@@ -1892,6 +2006,7 @@ class AutomationOperations:
         self, id: _String = ..., *,
         name: _String = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Automation:
         """Returns an automation.
@@ -1900,6 +2015,7 @@ class AutomationOperations:
             id: the id or the name of the automation
             name: the whole name, in place of `id`
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     def list(
         self, *,
@@ -1907,6 +2023,7 @@ class AutomationOperations:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> AutomationPage:
         """Returns a page of automations, newest first.
@@ -1916,6 +2033,7 @@ class AutomationOperations:
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
+            project: limits the request to this project
         """
     def count(
         self, *,
@@ -1923,6 +2041,7 @@ class AutomationOperations:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Counted:
         """Counts the automations that automation.list would return.
@@ -1932,6 +2051,7 @@ class AutomationOperations:
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
+            project: limits the request to this project
         """
     def update(
         self, id: _String, *,
@@ -1942,6 +2062,7 @@ class AutomationOperations:
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Automation:
         """Changes the given fields of an automation.
@@ -1955,12 +2076,14 @@ class AutomationOperations:
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
+            project: limits the request to this project
         """
     def delete(
         self, id: _String, *,
         if_revision: int | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Deleted:
         """Deletes an automation that is not in use.
@@ -1970,6 +2093,7 @@ class AutomationOperations:
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: ids of functions, automations and calendars that a dry run treats as existing
+            project: limits the request to this project
         """
     def run(
         self, id: _String, *,
@@ -1979,6 +2103,7 @@ class AutomationOperations:
         try_: bool | None = ...,
         key: _String | None = ...,
         again: Literal["refuse", "keep", "replace"] | _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Run:
         """Runs an automation now.
@@ -1991,6 +2116,7 @@ class AutomationOperations:
             try_: marks a test run: run.failures leaves out its failure
             key: the idempotency key of the new run. In run.retry, it selects the old run in place of `id`
             again: says what happens while an unfinished item or run has the same key. Defaults to refuse
+            project: limits the request to this project
         """
 
 class UserOperations:
@@ -2244,6 +2370,7 @@ class RunOperations:
         key: _String = ...,
         strong: bool | None = ...,
         wait: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Run:
         """Returns a run with its steps and the beginning of its output, or waits for its end.
@@ -2254,6 +2381,7 @@ class RunOperations:
             key: in place of `id`: selects the unfinished item or run with this key, or else the newest
             strong: makes the read linearizable, even during a network partition
             wait: how long the response may wait, such as `30s`
+            project: limits the request to this project
         """
     def list(
         self, *,
@@ -2297,6 +2425,7 @@ class RunOperations:
         where: _Object | None = ...,
         data: bool | None = ...,
         brief: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> RunPage:
         """Returns a page of the runs that match the filters, newest first.
@@ -2342,6 +2471,7 @@ class RunOperations:
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
             brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
+            project: limits the request to this project
         """
     def search(
         self, *,
@@ -2387,6 +2517,7 @@ class RunOperations:
         brief: bool | None = ...,
         text: _String,
         argument: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> RunPage:
         """Finds runs by a text in their name, key, data, result, error or output, newest first.
@@ -2434,6 +2565,7 @@ class RunOperations:
             brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
             text: the text to find, in upper or lower case
             argument: finds only those with an argument that equals `text`, as a whole string or number
+            project: limits the request to this project
         """
     def count(
         self, *,
@@ -2476,6 +2608,7 @@ class RunOperations:
         order: _String | None = ...,
         where: _Object | None = ...,
         data: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Counted:
         """Counts the runs that run.list would return.
@@ -2520,11 +2653,13 @@ class RunOperations:
             order: oldest lists the oldest first; defaults to the newest first
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
+            project: limits the request to this project
         """
     def family(
         self, id: _String, *,
         pages: _Object | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> LineageView:
         """Returns the relatives of a run as a tree: what has started it, and what it has called or enqueued.
@@ -2533,6 +2668,7 @@ class RunOperations:
             id: that of a run or an item, a task id, or the id of a Celery group or of the result of a chain or a chord
             pages: opens folded rows. It has the number of a page, from 1, by the id of the row
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     def timeline(
         self, *,
@@ -2542,6 +2678,7 @@ class RunOperations:
         trigger: _String | None = ...,
         function: _String | RefByID | _Object | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> TimelineView:
         """Returns past runs and future starts, grouped for a chart.
@@ -2553,12 +2690,14 @@ class RunOperations:
             trigger: selects the row of this schedule, by id or name
             function: selects the rows of this function or automation
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     def recent(
         self, *,
         triggers: Sequence[_String],
         limit: int | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> RecentRuns:
         """Returns the newest runs of some schedules.
@@ -2567,11 +2706,13 @@ class RunOperations:
             triggers: the ids of the schedules, at most `100`
             limit: the most runs for each schedule, up to `50`; default: `12`
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     def queues(
         self, *,
         strong: bool | None = ...,
         pool: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Queues:
         """Returns the due, blocked, running and retrying runs of each pool, with its slots and a forecast.
@@ -2579,12 +2720,14 @@ class RunOperations:
         Args:
             strong: makes the read linearizable, even during a network partition
             pool: selects the queues of one pool, as in run.list, and adds their functions and executors. The pool belfry, in which applications hear of their aborted tasks, counts only if it is named
+            project: limits the request to this project
         """
     def queue_history(
         self, *,
         pool: _String | None = ...,
         since: _String | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> QueueHistoryView:
         """Returns the arrivals, completions, backlog and delay of a queue over time.
@@ -2593,6 +2736,7 @@ class RunOperations:
             pool: selects the work of this pool; default: all work
             since: the start of the period, at most `31d` ago; default: `1h` ago
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     def stats(
         self, *,
@@ -2600,6 +2744,7 @@ class RunOperations:
         function: _String | RefByID | _Object | None = ...,
         since: _String | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> StatsView:
         """Returns the counts and durations of the runs of a schedule or a function.
@@ -2609,6 +2754,7 @@ class RunOperations:
             function: selects the runs of this function or automation
             since: selects the runs that ended since this time; default: `30` days, which begin at midnight UTC
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     def failures(
         self, *,
@@ -2616,6 +2762,7 @@ class RunOperations:
         limit: int | None = ...,
         strong: bool | None = ...,
         overdue_after: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> FailuresView:
         """Returns failures, grouped by error, and other work that needs attention.
@@ -2625,10 +2772,12 @@ class RunOperations:
             limit: the most failures to return; default: `100`
             strong: makes the read linearizable, even during a network partition
             overdue_after: how late blocked work must be to need attention, such as "30s"; default: `5m`
+            project: limits the request to this project
         """
     def resolve(
         self, id: _String = ..., *,
         key: _String = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> ResolvedFailure:
         """Marks a failure, or another entry of run.failures, as resolved.
@@ -2636,10 +2785,12 @@ class RunOperations:
         Args:
             id: the id of a failed run, or of an entry of attention in run.failures
             key: in place of `id`
+            project: limits the request to this project
         """
     def reopen(
         self, id: _String = ..., *,
         key: _String = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> ResolvedFailure:
         """Reopens a resolved failure.
@@ -2647,6 +2798,7 @@ class RunOperations:
         Args:
             id: the id of a failed run, or of an entry of attention in run.failures
             key: in place of `id`
+            project: limits the request to this project
         """
     def logs(
         self, id: _String = ..., *,
@@ -2656,6 +2808,7 @@ class RunOperations:
         attempt: int | None = ...,
         after: _String | None = ...,
         wait: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> RunLogs:
         """Returns the output of a run, or waits for more.
@@ -2668,12 +2821,14 @@ class RunOperations:
             attempt: the number of the attempt; default: the last one, and those that follow
             after: the field next of the previous response
             wait: how long the response may wait, such as `30s`
+            project: limits the request to this project
         """
     def files(
         self, id: _String = ..., *,
         name: _String = ...,
         key: _String = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> RunFiles:
         """Returns the files that a run has attached or returned.
@@ -2683,12 +2838,14 @@ class RunOperations:
             name: the whole name, in place of `id`
             key: in place of `id`: selects the unfinished item or run with this key, or else the newest
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     def read_file(
         self, *,
         file: _String,
         offset: int | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> FilePart:
         """Returns a part of an attached file.
@@ -2697,11 +2854,13 @@ class RunOperations:
             file: the id of the file, which is the field belfry_file of a reference
             offset: the position of the first byte, from 0
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     def cancel(
         self, id: _String = ..., *,
         key: _String = ...,
         reason: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Run:
         """Cancels a run, and stops its code.
@@ -2710,6 +2869,7 @@ class RunOperations:
             id: the id or the name of the run
             key: in place of `id`
             reason: the reason, for people
+            project: limits the request to this project
         """
     def cancel_many(
         self, *,
@@ -2752,6 +2912,7 @@ class RunOperations:
         moved: bool | None = ...,
         reason: _String | None = ...,
         dry_run: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> CanceledMany:
         """Cancels all unfinished runs that match the filters.
@@ -2796,6 +2957,7 @@ class RunOperations:
             moved: true if another broker now has these tasks, so their application is not told of a revoke. It needs the status Queued
             reason: the reason, for people
             dry_run: stores nothing, and shows what the request would do
+            project: limits the request to this project
         """
     def signal(
         self, id: _String = ..., *,
@@ -2803,6 +2965,7 @@ class RunOperations:
         name: _String,
         data: Any = ...,
         step: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Run:
         """Sends a signal, such as an approval, to an unfinished run; an approver needs no role to send it by id.
@@ -2813,12 +2976,14 @@ class RunOperations:
             name: the name of the signal, such as approved
             data: what the waiting code receives
             step: `step`, if given, must be the step in which the run waits for this signal. So a second click does not answer the next wait
+            project: limits the request to this project
         """
     def skip(
         self, id: _String = ..., *,
         key: _String = ...,
         step: _String | None = ...,
         retry: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Run:
         """Ends the current wait of a run early.
@@ -2828,6 +2993,7 @@ class RunOperations:
             key: in place of `id`
             step: `step`, if given, must be the step in which the run waits. So two people do not skip two waits
             retry: ends only the wait for a retry, or the run's own snooze. So a duplicate cannot skip a later sleep or approval
+            project: limits the request to this project
         """
     def retry(
         self, id: _String = ..., *,
@@ -2841,6 +3007,7 @@ class RunOperations:
         restart: bool | None = ...,
         repeat: bool | None = ...,
         run_as: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Run:
         """Reruns a run that has ended, as a new run.
@@ -2857,6 +3024,7 @@ class RunOperations:
             restart: lets a rerun do the finished steps again. After such steps, run.retry needs `keep_steps`, `restart` or `repeat`
             repeat: lets run.retry repeat work that is done, or that another run or a user has taken care of. Without `keep_steps`, all steps run again
             run_as: the id or the name of the user as whom a rerun runs. Defaults to the user of the old run
+            project: limits the request to this project
         """
     def retry_many(
         self, *,
@@ -2900,6 +3068,7 @@ class RunOperations:
         run_as: _String | None = ...,
         seq: int | None = ...,
         skip_doubtful: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> RetriedMany:
         """Reruns the matching runs: unresolved failures, or all with a given status.
@@ -2945,6 +3114,7 @@ class RunOperations:
             run_as: the id or the name of the user as whom the new runs run. Defaults to the user of each old run
             seq: comes from the response to a dry run. With it, the request reruns only runs that the dry run counted, and leaves out those that another request has rerun meanwhile
             skip_doubtful: also leaves out completed runs and those with finished steps, where the request would otherwise be refused
+            project: limits the request to this project
         """
 
 class MessageOperations:
@@ -2985,6 +3155,16 @@ class MessageOperations:
         """
 
 class ProjectOperations:
+    def list(
+        self, *,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> Projects:
+        """Lists the names of the projects.
+
+        Args:
+            strong: makes the read linearizable, even during a network partition
+        """
     def deploy(
         self, *,
         changes: Sequence[DeployChangeInput | _Object],
@@ -3215,6 +3395,7 @@ class ClusterOperations:
         self, *,
         wait: _String | None = ...,
         executors: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Reloaded:
         """Makes all nodes and executors read their secrets again.
@@ -3222,6 +3403,7 @@ class ClusterOperations:
         Args:
             wait: how long executors may take to import their applications; default: 3 seconds
             executors: a name or a pattern, such as shop-*. Only these executors reload then, and no node
+            project: limits the request to this project
         """
     def backup(
         self, *,
@@ -3273,6 +3455,7 @@ class Entities:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Iterator[Function]:
         """Yields the records of all pages of function.list."""
@@ -3283,6 +3466,7 @@ class Entities:
         name: _String = ...,
         cursor: _String | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Iterator[FunctionVersion]:
         """Yields the records of all pages of function.versions."""
@@ -3296,6 +3480,7 @@ class Entities:
         function: _String | RefByID | _Object | None = ...,
         name: _String | None = ...,
         time_zone: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Iterator[Trigger]:
         """Yields the records of all pages of trigger.list."""
@@ -3308,6 +3493,7 @@ class Entities:
         limit: int | None = ...,
         cursor: _String | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Iterator[LedgerRow]:
         """Yields the records of all pages of trigger.ledger."""
@@ -3333,6 +3519,7 @@ class Entities:
         partial: bool | None = ...,
         expired_since: _String | None = ...,
         brief: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Iterator[Item]:
         """Yields the records of all pages of item.list."""
@@ -3360,6 +3547,7 @@ class Entities:
         brief: bool | None = ...,
         text: _String,
         argument: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Iterator[Item]:
         """Yields the records of all pages of item.search."""
@@ -3370,6 +3558,7 @@ class Entities:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Iterator[Rule]:
         """Yields the records of all pages of rule.list."""
@@ -3390,6 +3579,7 @@ class Entities:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Iterator[Limit]:
         """Yields the records of all pages of limit.list."""
@@ -3400,6 +3590,7 @@ class Entities:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Iterator[Calendar]:
         """Yields the records of all pages of calendar.list."""
@@ -3410,6 +3601,7 @@ class Entities:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Iterator[Automation]:
         """Yields the records of all pages of automation.list."""
@@ -3466,6 +3658,7 @@ class Entities:
         where: _Object | None = ...,
         data: bool | None = ...,
         brief: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Iterator[Run]:
         """Yields the records of all pages of run.list."""
@@ -3514,6 +3707,7 @@ class Entities:
         brief: bool | None = ...,
         text: _String,
         argument: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Iterator[Run]:
         """Yields the records of all pages of run.search."""
@@ -3646,6 +3840,7 @@ class AsyncFunctionOperations:
         self, id: _String = ..., *,
         name: _String = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Function:
         """Returns a function.
@@ -3654,6 +3849,7 @@ class AsyncFunctionOperations:
             id: the id or the name of the function
             name: the whole name, in place of `id`
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     async def list(
         self, *,
@@ -3661,6 +3857,7 @@ class AsyncFunctionOperations:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> FunctionPage:
         """Returns a page of functions, newest first.
@@ -3670,6 +3867,7 @@ class AsyncFunctionOperations:
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
+            project: limits the request to this project
         """
     async def count(
         self, *,
@@ -3677,6 +3875,7 @@ class AsyncFunctionOperations:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Counted:
         """Counts the functions that function.list would return.
@@ -3686,6 +3885,7 @@ class AsyncFunctionOperations:
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
+            project: limits the request to this project
         """
     async def update(
         self, id: _String, *,
@@ -3721,6 +3921,7 @@ class AsyncFunctionOperations:
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
         version: int | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Function:
         """Changes the given fields of a function; new code becomes a new version.
@@ -3759,12 +3960,14 @@ class AsyncFunctionOperations:
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
             version: read-only: only its current value is accepted
+            project: limits the request to this project
         """
     async def delete(
         self, id: _String, *,
         if_revision: int | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Deleted:
         """Deletes a function that is not in use.
@@ -3774,6 +3977,7 @@ class AsyncFunctionOperations:
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: ids of functions, automations and calendars that a dry run treats as existing
+            project: limits the request to this project
         """
     async def callers(
         self, *,
@@ -3792,6 +3996,7 @@ class AsyncFunctionOperations:
         since: _String | None = ...,
         cursor: _String | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> HealthView:
         """Returns the runs, failures and durations of each function, in a period and in the one before.
@@ -3800,12 +4005,14 @@ class AsyncFunctionOperations:
             since: the start of the period, which ends now; default: 24 hours ago
             cursor: the next of the previous response
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     async def versions(
         self, id: _String = ..., *,
         name: _String = ...,
         cursor: _String | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> FunctionVersions:
         """Returns a page of the versions of a function's code, oldest first.
@@ -3815,6 +4022,7 @@ class AsyncFunctionOperations:
             name: the whole name, in place of `id`
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     async def run(
         self, id: _String, *,
@@ -3824,6 +4032,7 @@ class AsyncFunctionOperations:
         try_: bool | None = ...,
         key: _String | None = ...,
         again: Literal["refuse", "keep", "replace"] | _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Run:
         """Runs a function now.
@@ -3836,6 +4045,7 @@ class AsyncFunctionOperations:
             try_: marks a test run: run.failures leaves out its failure
             key: the idempotency key of the new run. In run.retry, it selects the old run in place of `id`
             again: says what happens while an unfinished item or run has the same key. Defaults to refuse
+            project: limits the request to this project
         """
     async def run_draft(
         self, id: _String, *,
@@ -3847,6 +4057,7 @@ class AsyncFunctionOperations:
         settings: _Object | None = ...,
         with_retries: bool | None = ...,
         wait: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Run:
         """Runs unsaved code once with the settings of a function, whose saved version stays live.
@@ -3861,6 +4072,7 @@ class AsyncFunctionOperations:
             settings: changes fields such as env and timeout for this run, as function.update would. Defaults to the saved ones
             with_retries: applies the function's retry. By default, the first failure ends the run
             wait: how long the response may wait for the end of the run, such as 30s
+            project: limits the request to this project
         """
     async def parameters(
         self, *,
@@ -3908,6 +4120,7 @@ class AsyncFunctionOperations:
         self, id: _String, *,
         if_revision: int | None = ...,
         reason: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Function:
         """Pauses a function, so that its runs stay queued.
@@ -3916,11 +4129,13 @@ class AsyncFunctionOperations:
             id: the id or the name of the function
             if_revision: the request is a `conflict` if the record has changed since this revision
             reason: the reason, for people
+            project: limits the request to this project
         """
     async def resume(
         self, id: _String, *,
         if_revision: int | None = ...,
         reason: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Function:
         """Ends the pause or the snooze of a function, so that its runs start again.
@@ -3929,6 +4144,7 @@ class AsyncFunctionOperations:
             id: the id or the name of the function
             if_revision: the request is a `conflict` if the record has changed since this revision
             reason: the reason, for people
+            project: limits the request to this project
         """
 
 class AsyncTriggerOperations:
@@ -3959,6 +4175,7 @@ class AsyncTriggerOperations:
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Trigger:
         """Creates a schedule, which runs a function or an automation at the times of a cron expression.
@@ -3990,11 +4207,13 @@ class AsyncTriggerOperations:
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
+            project: limits the request to this project
         """
     async def get(
         self, id: _String = ..., *,
         name: _String = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Trigger:
         """Returns a schedule.
@@ -4003,6 +4222,7 @@ class AsyncTriggerOperations:
             id: the id or the name of the schedule
             name: the whole name, in place of `id`
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     async def list(
         self, *,
@@ -4013,6 +4233,7 @@ class AsyncTriggerOperations:
         function: _String | RefByID | _Object | None = ...,
         name: _String | None = ...,
         time_zone: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> TriggerPage:
         """Returns a page of schedules, newest first.
@@ -4025,6 +4246,7 @@ class AsyncTriggerOperations:
             function: selects the schedules of this function or automation
             name: a part of the name, in upper or lower case
             time_zone: selects the schedules in this time zone, such as Europe/Berlin or UTC
+            project: limits the request to this project
         """
     async def count(
         self, *,
@@ -4035,6 +4257,7 @@ class AsyncTriggerOperations:
         function: _String | RefByID | _Object | None = ...,
         name: _String | None = ...,
         time_zone: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Counted:
         """Counts the schedules that trigger.list would return.
@@ -4047,6 +4270,7 @@ class AsyncTriggerOperations:
             function: selects the schedules of this function or automation
             name: a part of the name, in upper or lower case
             time_zone: selects the schedules in this time zone, such as Europe/Berlin or UTC
+            project: limits the request to this project
         """
     async def update(
         self, id: _String, *,
@@ -4079,6 +4303,7 @@ class AsyncTriggerOperations:
         anchor: _Time | None = ...,
         served_until: _Time | None = ...,
         next_run: _Time | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Trigger:
         """Changes the given fields of a schedule.
@@ -4114,12 +4339,14 @@ class AsyncTriggerOperations:
             anchor: read-only: only its current value is accepted
             served_until: read-only: only its current value is accepted
             next_run: read-only: only its current value is accepted
+            project: limits the request to this project
         """
     async def delete(
         self, id: _String, *,
         if_revision: int | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Deleted:
         """Deletes a schedule, and cancels its queued runs.
@@ -4129,12 +4356,14 @@ class AsyncTriggerOperations:
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: ids of functions, automations and calendars that a dry run treats as existing
+            project: limits the request to this project
         """
     async def pause(
         self, id: _String, *,
         if_revision: int | None = ...,
         reason: _String | None = ...,
         until: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Trigger:
         """Pauses a schedule, until a given time or until it is resumed.
@@ -4144,11 +4373,13 @@ class AsyncTriggerOperations:
             if_revision: the request is a `conflict` if the record has changed since this revision
             reason: the reason, for people
             until: when Belfry resumes a paused schedule. Without an offset it is local to the schedule
+            project: limits the request to this project
         """
     async def resume(
         self, id: _String, *,
         if_revision: int | None = ...,
         reason: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Trigger:
         """Resumes a paused schedule.
@@ -4157,12 +4388,14 @@ class AsyncTriggerOperations:
             id: the id or the name of the schedule
             if_revision: the request is a `conflict` if the record has changed since this revision
             reason: the reason, for people
+            project: limits the request to this project
         """
     async def run(
         self, id: _String, *,
         data: _Object | None = ...,
         wait: _String | None = ...,
         overlap: Literal["skip", "allow", "queue"] | _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Run:
         """Starts a manual run of a schedule now.
@@ -4172,6 +4405,7 @@ class AsyncTriggerOperations:
             data: replaces the schedule's data for this run
             wait: how long the response may wait, such as `30s`
             overlap: replaces the schedule's overlap for this run. With "skip" the request is refused while another run of the schedule has not ended
+            project: limits the request to this project
         """
     async def preview(
         self, id: _String = ..., *,
@@ -4182,6 +4416,7 @@ class AsyncTriggerOperations:
         count: int | None = ...,
         from_: _String | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Previewed:
         """Returns the next due times of a schedule or of a cron expression.
@@ -4195,6 +4430,7 @@ class AsyncTriggerOperations:
             count: how many times to return, at most `1000`; default: `5`
             from_: only due times after this time, or from this date on; default: now
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     async def ledger(
         self, id: _String, *,
@@ -4203,6 +4439,7 @@ class AsyncTriggerOperations:
         limit: int | None = ...,
         cursor: _String | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Ledger:
         """Lists what became of each due time of a schedule in a period, with totals and all changes.
@@ -4214,6 +4451,7 @@ class AsyncTriggerOperations:
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     async def backfill(
         self, id: _String, *,
@@ -4226,6 +4464,7 @@ class AsyncTriggerOperations:
         repeat: bool | None = ...,
         ignore_other_runs: bool | None = ...,
         restart: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Backfilled:
         """Runs a schedule for the due times of a past period that are not done, or cancels such a backfill.
@@ -4241,6 +4480,7 @@ class AsyncTriggerOperations:
             repeat: runs all due times from their beginning, even those that are done. With `missing`, it starts although runs, such as manual or timed-out ones, may have done the work. A dry run names them
             ignore_other_runs: needs `missing`, and then means the same as `repeat`
             restart: runs each time from its beginning, without its finished steps. With `missing`, such steps need `repeat` too
+            project: limits the request to this project
         """
     async def settle(
         self, id: _String, *,
@@ -4248,6 +4488,7 @@ class AsyncTriggerOperations:
         run: _String | None = ...,
         reason: _String | None = ...,
         undo: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> LedgerRow:
         """Assigns a completed run to a due time of a schedule, or waives that time with a reason.
@@ -4258,6 +4499,7 @@ class AsyncTriggerOperations:
             run: the id of a completed run that has done the work, such as a manual one
             reason: why the due time needs no run; optional beside `run`
             undo: takes the settlement back, in place of `run` and `reason`
+            project: limits the request to this project
         """
 
 class AsyncItemOperations:
@@ -4282,6 +4524,7 @@ class AsyncItemOperations:
         timeout: _Duration | None = ...,
         trace: TraceInput | _Object | None = ...,
         wait: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Item:
         """Schedules one run of a function or an automation.
@@ -4307,23 +4550,27 @@ class AsyncItemOperations:
             timeout: how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application
             trace: its W3C trace context. In a create, it replaces the headers `traceparent` and `tracestate`. It never changes
             wait: how long the response to a create may wait for the end of the item, such as 30s
+            project: limits the request to this project
         """
     async def create_many(
         self, *,
         items: Sequence[ItemCreateRequest | _Object],
         stop_at_error: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> ItemResults:
         """Schedules many items, and returns a record or an error for each.
 
         Args:
-            items: without `wait`; each succeeds or fails on its own, unless `stop_at_error` is set
+            items: without `wait` and `project`; each succeeds or fails on its own, unless `stop_at_error` is set
             stop_at_error: stores no item after the first refused one, whose error is then the last of the results
+            project: limits the request to this project
         """
     async def replace_many(
         self, *,
         items: Sequence[Any],
         replaces: Sequence[_String],
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> ItemResults:
         """Schedules many items, each in place of a queued one that has not started.
@@ -4331,6 +4578,7 @@ class AsyncItemOperations:
         Args:
             items: as for create_many
             replaces: has the id of a queued item for each of `items`, or "" for one that replaces none
+            project: limits the request to this project
         """
     async def upload(
         self, *,
@@ -4339,6 +4587,7 @@ class AsyncItemOperations:
         sha256: _String,
         offset: int | None = ...,
         data: _String,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Uploaded:
         """Stores a part of a value that is too large for the data of an item.
@@ -4349,6 +4598,7 @@ class AsyncItemOperations:
             sha256: the hash of that JSON, in lowercase hexadecimal
             offset: 0 at first, and then next of the last response
             data: 512 KiB from the offset on, or the rest, in base64
+            project: limits the request to this project
         """
     async def get(
         self, id: _String = ..., *,
@@ -4357,6 +4607,7 @@ class AsyncItemOperations:
         strong: bool | None = ...,
         wait: _String | None = ...,
         decrypt: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Item:
         """Returns an item, or waits for its end.
@@ -4368,6 +4619,7 @@ class AsyncItemOperations:
             strong: makes the read linearizable, even during a network partition
             wait: how long the response may wait, such as `30s`
             decrypt: asks for the true data and result of a task. Only the user who has created the item gets them
+            project: limits the request to this project
         """
     async def list(
         self, *,
@@ -4390,6 +4642,7 @@ class AsyncItemOperations:
         partial: bool | None = ...,
         expired_since: _String | None = ...,
         brief: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> ItemPage:
         """Returns a page of the items that match the filters.
@@ -4414,6 +4667,7 @@ class AsyncItemOperations:
             partial: lets a list with the filter "name" respond at once, as a search does: a page may be short or empty and still have a next
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
             brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
+            project: limits the request to this project
         """
     async def search(
         self, *,
@@ -4438,6 +4692,7 @@ class AsyncItemOperations:
         brief: bool | None = ...,
         text: _String,
         argument: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> ItemPage:
         """Finds items by a text in their name, key, data, result, error or output.
@@ -4464,6 +4719,7 @@ class AsyncItemOperations:
             brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
             text: the text to find, in upper or lower case
             argument: finds only those with an argument that equals `text`, as a whole string or number
+            project: limits the request to this project
         """
     async def count(
         self, *,
@@ -4485,6 +4741,7 @@ class AsyncItemOperations:
         where: _Object | None = ...,
         partial: bool | None = ...,
         expired_since: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Counted:
         """Counts the items that item.list would return.
@@ -4508,6 +4765,7 @@ class AsyncItemOperations:
             where: selects by values in the data, such as {"customer.id": 5}
             partial: lets a list with the filter "name" respond at once, as a search does: a page may be short or empty and still have a next
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
+            project: limits the request to this project
         """
     async def update(
         self, id: _String = ..., *,
@@ -4532,6 +4790,7 @@ class AsyncItemOperations:
         scheduled_by: _String | None = ...,
         count: int | None = ...,
         led_by: Sequence[_String] | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Item:
         """Changes the given fields of a queued item.
@@ -4559,6 +4818,7 @@ class AsyncItemOperations:
             scheduled_by: read-only: only its current value is accepted
             count: read-only: only its current value is accepted
             led_by: read-only: only its current value is accepted
+            project: limits the request to this project
         """
     async def update_many(
         self, *,
@@ -4575,6 +4835,7 @@ class AsyncItemOperations:
         without_built_in: bool | None = ...,
         set: ItemMoveInput | _Object,
         dry_run: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> UpdatedMany:
         """Moves all queued items that match the filters to another time.
@@ -4593,10 +4854,12 @@ class AsyncItemOperations:
             without_built_in: leaves out the items of built-in tasks, such as celery.chord_unlock, unless they have failed
             set: the new time
             dry_run: stores nothing, and shows what the request would do
+            project: limits the request to this project
         """
     async def start(
         self, id: _String = ..., *,
         key: _String = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Item:
         """Makes a queued item due now, and changes nothing else.
@@ -4604,11 +4867,13 @@ class AsyncItemOperations:
         Args:
             id: the id or the name of the item
             key: in place of `id`
+            project: limits the request to this project
         """
     async def cancel(
         self, id: _String = ..., *,
         key: _String = ...,
         reason: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Item:
         """Cancels a queued item.
@@ -4617,6 +4882,7 @@ class AsyncItemOperations:
             id: the id or the name of the item
             key: in place of `id`
             reason: the reason, for people
+            project: limits the request to this project
         """
     async def cancel_many(
         self, *,
@@ -4633,6 +4899,7 @@ class AsyncItemOperations:
         without_built_in: bool | None = ...,
         reason: _String | None = ...,
         dry_run: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> CanceledMany:
         """Cancels all queued items that match the filters.
@@ -4651,6 +4918,7 @@ class AsyncItemOperations:
             without_built_in: leaves out the items of built-in tasks, such as celery.chord_unlock, unless they have failed
             reason: the reason, for people
             dry_run: stores nothing, and shows what the request would do
+            project: limits the request to this project
         """
 
 class AsyncRuleOperations:
@@ -4677,6 +4945,7 @@ class AsyncRuleOperations:
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Rule:
         """Creates a rule, which turns messages or events into items.
@@ -4704,11 +4973,13 @@ class AsyncRuleOperations:
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
+            project: limits the request to this project
         """
     async def get(
         self, id: _String = ..., *,
         name: _String = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Rule:
         """Returns a rule.
@@ -4717,6 +4988,7 @@ class AsyncRuleOperations:
             id: the id or the name of the rule
             name: the whole name, in place of `id`
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     async def list(
         self, *,
@@ -4724,6 +4996,7 @@ class AsyncRuleOperations:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> RulePage:
         """Returns a page of rules, newest first.
@@ -4733,6 +5006,7 @@ class AsyncRuleOperations:
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
+            project: limits the request to this project
         """
     async def count(
         self, *,
@@ -4740,6 +5014,7 @@ class AsyncRuleOperations:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Counted:
         """Counts the rules that rule.list would return.
@@ -4749,6 +5024,7 @@ class AsyncRuleOperations:
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
+            project: limits the request to this project
         """
     async def update(
         self, id: _String, *,
@@ -4774,6 +5050,7 @@ class AsyncRuleOperations:
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Rule:
         """Changes the given fields of a rule.
@@ -4802,6 +5079,7 @@ class AsyncRuleOperations:
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
+            project: limits the request to this project
         """
     async def delete(
         self, id: _String, *,
@@ -4809,6 +5087,7 @@ class AsyncRuleOperations:
         cancel_items: bool | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Deleted:
         """Deletes a rule that is not in use, or cancels its queued items on request.
@@ -4819,12 +5098,14 @@ class AsyncRuleOperations:
             cancel_items: cancels the rule's items that have not begun. Without it, a rule with such items is in use
             dry_run: checks the request, and stores nothing
             assume: ids of functions, automations and calendars that a dry run treats as existing
+            project: limits the request to this project
         """
     async def pause(
         self, id: _String, *,
         if_revision: int | None = ...,
         reason: _String | None = ...,
         keep_messages: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Rule:
         """Pauses a rule, which keeps its messages until it is resumed.
@@ -4834,11 +5115,13 @@ class AsyncRuleOperations:
             if_revision: the request is a `conflict` if the record has changed since this revision
             reason: the reason, for people
             keep_messages: lets a paused rule continue to create items, which wait for the resume. Defaults to true, and false drops the messages. For a rule that is already paused, it defaults to the present value
+            project: limits the request to this project
         """
     async def resume(
         self, id: _String, *,
         if_revision: int | None = ...,
         reason: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Rule:
         """Resumes a paused rule.
@@ -4847,6 +5130,7 @@ class AsyncRuleOperations:
             id: the id or the name of the rule
             if_revision: the request is a `conflict` if the record has changed since this revision
             reason: the reason, for people
+            project: limits the request to this project
         """
     async def test(
         self, id: _String = ..., *,
@@ -5097,6 +5381,7 @@ class AsyncLimitOperations:
         self, id: _String = ..., *,
         name: _String = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Limit:
         """Returns a limit with its current use.
@@ -5105,6 +5390,7 @@ class AsyncLimitOperations:
             id: the id or the name of the limit
             name: the whole name, in place of `id`
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     async def list(
         self, *,
@@ -5112,6 +5398,7 @@ class AsyncLimitOperations:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> LimitPage:
         """Returns a page of limits, newest first.
@@ -5121,6 +5408,7 @@ class AsyncLimitOperations:
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
+            project: limits the request to this project
         """
     async def count(
         self, *,
@@ -5128,6 +5416,7 @@ class AsyncLimitOperations:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Counted:
         """Counts the limits that limit.list would return.
@@ -5137,6 +5426,7 @@ class AsyncLimitOperations:
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
+            project: limits the request to this project
         """
     async def update(
         self, id: _String, *,
@@ -5154,6 +5444,7 @@ class AsyncLimitOperations:
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Limit:
         """Changes the given fields of a limit.
@@ -5174,12 +5465,14 @@ class AsyncLimitOperations:
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
+            project: limits the request to this project
         """
     async def delete(
         self, id: _String, *,
         if_revision: int | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Deleted:
         """Deletes a limit.
@@ -5189,6 +5482,7 @@ class AsyncLimitOperations:
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: ids of functions, automations and calendars that a dry run treats as existing
+            project: limits the request to this project
         """
     async def pause(
         self, id: _String, *,
@@ -5196,6 +5490,7 @@ class AsyncLimitOperations:
         group: _String | None = ...,
         until: _String | None = ...,
         reason: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Limit:
         """Keeps the runs of a limit, or of one of its groups, from starting.
@@ -5206,12 +5501,14 @@ class AsyncLimitOperations:
             group: one group; default: the whole limit
             until: the time at which the pause ends; default: at limit.resume
             reason: the reason, for people
+            project: limits the request to this project
         """
     async def resume(
         self, id: _String, *,
         if_revision: int | None = ...,
         group: _String | None = ...,
         reason: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Limit:
         """Resumes a limit, or one of its groups.
@@ -5221,6 +5518,7 @@ class AsyncLimitOperations:
             if_revision: the request is a `conflict` if the record has changed since this revision
             group: one group; default: the whole limit
             reason: the reason, for people
+            project: limits the request to this project
         """
 
 class AsyncCalendarOperations:
@@ -5251,6 +5549,7 @@ class AsyncCalendarOperations:
         self, id: _String = ..., *,
         name: _String = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Calendar:
         """Returns a calendar.
@@ -5259,6 +5558,7 @@ class AsyncCalendarOperations:
             id: the id or the name of the calendar
             name: the whole name, in place of `id`
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     async def list(
         self, *,
@@ -5266,6 +5566,7 @@ class AsyncCalendarOperations:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> CalendarPage:
         """Returns a page of calendars, newest first.
@@ -5275,6 +5576,7 @@ class AsyncCalendarOperations:
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
+            project: limits the request to this project
         """
     async def count(
         self, *,
@@ -5282,6 +5584,7 @@ class AsyncCalendarOperations:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Counted:
         """Counts the calendars that calendar.list would return.
@@ -5291,6 +5594,7 @@ class AsyncCalendarOperations:
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
+            project: limits the request to this project
         """
     async def update(
         self, id: _String, *,
@@ -5302,6 +5606,7 @@ class AsyncCalendarOperations:
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Calendar:
         """Changes the given fields of a calendar.
@@ -5316,12 +5621,14 @@ class AsyncCalendarOperations:
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
+            project: limits the request to this project
         """
     async def delete(
         self, id: _String, *,
         if_revision: int | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Deleted:
         """Deletes a calendar that is not in use.
@@ -5331,6 +5638,7 @@ class AsyncCalendarOperations:
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: ids of functions, automations and calendars that a dry run treats as existing
+            project: limits the request to this project
         """
 
 class AsyncSecretOperations:
@@ -5456,6 +5764,7 @@ class AsyncAutomationOperations:
         self, id: _String = ..., *,
         name: _String = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Automation:
         """Returns an automation.
@@ -5464,6 +5773,7 @@ class AsyncAutomationOperations:
             id: the id or the name of the automation
             name: the whole name, in place of `id`
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     async def list(
         self, *,
@@ -5471,6 +5781,7 @@ class AsyncAutomationOperations:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> AutomationPage:
         """Returns a page of automations, newest first.
@@ -5480,6 +5791,7 @@ class AsyncAutomationOperations:
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
+            project: limits the request to this project
         """
     async def count(
         self, *,
@@ -5487,6 +5799,7 @@ class AsyncAutomationOperations:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Counted:
         """Counts the automations that automation.list would return.
@@ -5496,6 +5809,7 @@ class AsyncAutomationOperations:
             cursor: the `next` of the previous page
             strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
+            project: limits the request to this project
         """
     async def update(
         self, id: _String, *,
@@ -5506,6 +5820,7 @@ class AsyncAutomationOperations:
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Automation:
         """Changes the given fields of an automation.
@@ -5519,12 +5834,14 @@ class AsyncAutomationOperations:
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
+            project: limits the request to this project
         """
     async def delete(
         self, id: _String, *,
         if_revision: int | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Deleted:
         """Deletes an automation that is not in use.
@@ -5534,6 +5851,7 @@ class AsyncAutomationOperations:
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: ids of functions, automations and calendars that a dry run treats as existing
+            project: limits the request to this project
         """
     async def run(
         self, id: _String, *,
@@ -5543,6 +5861,7 @@ class AsyncAutomationOperations:
         try_: bool | None = ...,
         key: _String | None = ...,
         again: Literal["refuse", "keep", "replace"] | _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Run:
         """Runs an automation now.
@@ -5555,6 +5874,7 @@ class AsyncAutomationOperations:
             try_: marks a test run: run.failures leaves out its failure
             key: the idempotency key of the new run. In run.retry, it selects the old run in place of `id`
             again: says what happens while an unfinished item or run has the same key. Defaults to refuse
+            project: limits the request to this project
         """
 
 class AsyncUserOperations:
@@ -5808,6 +6128,7 @@ class AsyncRunOperations:
         key: _String = ...,
         strong: bool | None = ...,
         wait: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Run:
         """Returns a run with its steps and the beginning of its output, or waits for its end.
@@ -5818,6 +6139,7 @@ class AsyncRunOperations:
             key: in place of `id`: selects the unfinished item or run with this key, or else the newest
             strong: makes the read linearizable, even during a network partition
             wait: how long the response may wait, such as `30s`
+            project: limits the request to this project
         """
     async def list(
         self, *,
@@ -5861,6 +6183,7 @@ class AsyncRunOperations:
         where: _Object | None = ...,
         data: bool | None = ...,
         brief: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> RunPage:
         """Returns a page of the runs that match the filters, newest first.
@@ -5906,6 +6229,7 @@ class AsyncRunOperations:
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
             brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
+            project: limits the request to this project
         """
     async def search(
         self, *,
@@ -5951,6 +6275,7 @@ class AsyncRunOperations:
         brief: bool | None = ...,
         text: _String,
         argument: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> RunPage:
         """Finds runs by a text in their name, key, data, result, error or output, newest first.
@@ -5998,6 +6323,7 @@ class AsyncRunOperations:
             brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
             text: the text to find, in upper or lower case
             argument: finds only those with an argument that equals `text`, as a whole string or number
+            project: limits the request to this project
         """
     async def count(
         self, *,
@@ -6040,6 +6366,7 @@ class AsyncRunOperations:
         order: _String | None = ...,
         where: _Object | None = ...,
         data: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Counted:
         """Counts the runs that run.list would return.
@@ -6084,11 +6411,13 @@ class AsyncRunOperations:
             order: oldest lists the oldest first; defaults to the newest first
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
+            project: limits the request to this project
         """
     async def family(
         self, id: _String, *,
         pages: _Object | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> LineageView:
         """Returns the relatives of a run as a tree: what has started it, and what it has called or enqueued.
@@ -6097,6 +6426,7 @@ class AsyncRunOperations:
             id: that of a run or an item, a task id, or the id of a Celery group or of the result of a chain or a chord
             pages: opens folded rows. It has the number of a page, from 1, by the id of the row
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     async def timeline(
         self, *,
@@ -6106,6 +6436,7 @@ class AsyncRunOperations:
         trigger: _String | None = ...,
         function: _String | RefByID | _Object | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> TimelineView:
         """Returns past runs and future starts, grouped for a chart.
@@ -6117,12 +6448,14 @@ class AsyncRunOperations:
             trigger: selects the row of this schedule, by id or name
             function: selects the rows of this function or automation
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     async def recent(
         self, *,
         triggers: Sequence[_String],
         limit: int | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> RecentRuns:
         """Returns the newest runs of some schedules.
@@ -6131,11 +6464,13 @@ class AsyncRunOperations:
             triggers: the ids of the schedules, at most `100`
             limit: the most runs for each schedule, up to `50`; default: `12`
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     async def queues(
         self, *,
         strong: bool | None = ...,
         pool: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Queues:
         """Returns the due, blocked, running and retrying runs of each pool, with its slots and a forecast.
@@ -6143,12 +6478,14 @@ class AsyncRunOperations:
         Args:
             strong: makes the read linearizable, even during a network partition
             pool: selects the queues of one pool, as in run.list, and adds their functions and executors. The pool belfry, in which applications hear of their aborted tasks, counts only if it is named
+            project: limits the request to this project
         """
     async def queue_history(
         self, *,
         pool: _String | None = ...,
         since: _String | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> QueueHistoryView:
         """Returns the arrivals, completions, backlog and delay of a queue over time.
@@ -6157,6 +6494,7 @@ class AsyncRunOperations:
             pool: selects the work of this pool; default: all work
             since: the start of the period, at most `31d` ago; default: `1h` ago
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     async def stats(
         self, *,
@@ -6164,6 +6502,7 @@ class AsyncRunOperations:
         function: _String | RefByID | _Object | None = ...,
         since: _String | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> StatsView:
         """Returns the counts and durations of the runs of a schedule or a function.
@@ -6173,6 +6512,7 @@ class AsyncRunOperations:
             function: selects the runs of this function or automation
             since: selects the runs that ended since this time; default: `30` days, which begin at midnight UTC
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     async def failures(
         self, *,
@@ -6180,6 +6520,7 @@ class AsyncRunOperations:
         limit: int | None = ...,
         strong: bool | None = ...,
         overdue_after: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> FailuresView:
         """Returns failures, grouped by error, and other work that needs attention.
@@ -6189,10 +6530,12 @@ class AsyncRunOperations:
             limit: the most failures to return; default: `100`
             strong: makes the read linearizable, even during a network partition
             overdue_after: how late blocked work must be to need attention, such as "30s"; default: `5m`
+            project: limits the request to this project
         """
     async def resolve(
         self, id: _String = ..., *,
         key: _String = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> ResolvedFailure:
         """Marks a failure, or another entry of run.failures, as resolved.
@@ -6200,10 +6543,12 @@ class AsyncRunOperations:
         Args:
             id: the id of a failed run, or of an entry of attention in run.failures
             key: in place of `id`
+            project: limits the request to this project
         """
     async def reopen(
         self, id: _String = ..., *,
         key: _String = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> ResolvedFailure:
         """Reopens a resolved failure.
@@ -6211,6 +6556,7 @@ class AsyncRunOperations:
         Args:
             id: the id of a failed run, or of an entry of attention in run.failures
             key: in place of `id`
+            project: limits the request to this project
         """
     async def logs(
         self, id: _String = ..., *,
@@ -6220,6 +6566,7 @@ class AsyncRunOperations:
         attempt: int | None = ...,
         after: _String | None = ...,
         wait: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> RunLogs:
         """Returns the output of a run, or waits for more.
@@ -6232,12 +6579,14 @@ class AsyncRunOperations:
             attempt: the number of the attempt; default: the last one, and those that follow
             after: the field next of the previous response
             wait: how long the response may wait, such as `30s`
+            project: limits the request to this project
         """
     async def files(
         self, id: _String = ..., *,
         name: _String = ...,
         key: _String = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> RunFiles:
         """Returns the files that a run has attached or returned.
@@ -6247,12 +6596,14 @@ class AsyncRunOperations:
             name: the whole name, in place of `id`
             key: in place of `id`: selects the unfinished item or run with this key, or else the newest
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     async def read_file(
         self, *,
         file: _String,
         offset: int | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> FilePart:
         """Returns a part of an attached file.
@@ -6261,11 +6612,13 @@ class AsyncRunOperations:
             file: the id of the file, which is the field belfry_file of a reference
             offset: the position of the first byte, from 0
             strong: makes the read linearizable, even during a network partition
+            project: limits the request to this project
         """
     async def cancel(
         self, id: _String = ..., *,
         key: _String = ...,
         reason: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Run:
         """Cancels a run, and stops its code.
@@ -6274,6 +6627,7 @@ class AsyncRunOperations:
             id: the id or the name of the run
             key: in place of `id`
             reason: the reason, for people
+            project: limits the request to this project
         """
     async def cancel_many(
         self, *,
@@ -6316,6 +6670,7 @@ class AsyncRunOperations:
         moved: bool | None = ...,
         reason: _String | None = ...,
         dry_run: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> CanceledMany:
         """Cancels all unfinished runs that match the filters.
@@ -6360,6 +6715,7 @@ class AsyncRunOperations:
             moved: true if another broker now has these tasks, so their application is not told of a revoke. It needs the status Queued
             reason: the reason, for people
             dry_run: stores nothing, and shows what the request would do
+            project: limits the request to this project
         """
     async def signal(
         self, id: _String = ..., *,
@@ -6367,6 +6723,7 @@ class AsyncRunOperations:
         name: _String,
         data: Any = ...,
         step: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Run:
         """Sends a signal, such as an approval, to an unfinished run; an approver needs no role to send it by id.
@@ -6377,12 +6734,14 @@ class AsyncRunOperations:
             name: the name of the signal, such as approved
             data: what the waiting code receives
             step: `step`, if given, must be the step in which the run waits for this signal. So a second click does not answer the next wait
+            project: limits the request to this project
         """
     async def skip(
         self, id: _String = ..., *,
         key: _String = ...,
         step: _String | None = ...,
         retry: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Run:
         """Ends the current wait of a run early.
@@ -6392,6 +6751,7 @@ class AsyncRunOperations:
             key: in place of `id`
             step: `step`, if given, must be the step in which the run waits. So two people do not skip two waits
             retry: ends only the wait for a retry, or the run's own snooze. So a duplicate cannot skip a later sleep or approval
+            project: limits the request to this project
         """
     async def retry(
         self, id: _String = ..., *,
@@ -6405,6 +6765,7 @@ class AsyncRunOperations:
         restart: bool | None = ...,
         repeat: bool | None = ...,
         run_as: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Run:
         """Reruns a run that has ended, as a new run.
@@ -6421,6 +6782,7 @@ class AsyncRunOperations:
             restart: lets a rerun do the finished steps again. After such steps, run.retry needs `keep_steps`, `restart` or `repeat`
             repeat: lets run.retry repeat work that is done, or that another run or a user has taken care of. Without `keep_steps`, all steps run again
             run_as: the id or the name of the user as whom a rerun runs. Defaults to the user of the old run
+            project: limits the request to this project
         """
     async def retry_many(
         self, *,
@@ -6464,6 +6826,7 @@ class AsyncRunOperations:
         run_as: _String | None = ...,
         seq: int | None = ...,
         skip_doubtful: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> RetriedMany:
         """Reruns the matching runs: unresolved failures, or all with a given status.
@@ -6509,6 +6872,7 @@ class AsyncRunOperations:
             run_as: the id or the name of the user as whom the new runs run. Defaults to the user of each old run
             seq: comes from the response to a dry run. With it, the request reruns only runs that the dry run counted, and leaves out those that another request has rerun meanwhile
             skip_doubtful: also leaves out completed runs and those with finished steps, where the request would otherwise be refused
+            project: limits the request to this project
         """
 
 class AsyncMessageOperations:
@@ -6549,6 +6913,16 @@ class AsyncMessageOperations:
         """
 
 class AsyncProjectOperations:
+    async def list(
+        self, *,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> Projects:
+        """Lists the names of the projects.
+
+        Args:
+            strong: makes the read linearizable, even during a network partition
+        """
     async def deploy(
         self, *,
         changes: Sequence[DeployChangeInput | _Object],
@@ -6779,6 +7153,7 @@ class AsyncClusterOperations:
         self, *,
         wait: _String | None = ...,
         executors: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Reloaded:
         """Makes all nodes and executors read their secrets again.
@@ -6786,6 +7161,7 @@ class AsyncClusterOperations:
         Args:
             wait: how long executors may take to import their applications; default: 3 seconds
             executors: a name or a pattern, such as shop-*. Only these executors reload then, and no node
+            project: limits the request to this project
         """
     async def backup(
         self, *,
@@ -6837,6 +7213,7 @@ class AsyncEntities:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> AsyncIterator[Function]:
         """Yields the records of all pages of function.list."""
@@ -6847,6 +7224,7 @@ class AsyncEntities:
         name: _String = ...,
         cursor: _String | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> AsyncIterator[FunctionVersion]:
         """Yields the records of all pages of function.versions."""
@@ -6860,6 +7238,7 @@ class AsyncEntities:
         function: _String | RefByID | _Object | None = ...,
         name: _String | None = ...,
         time_zone: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> AsyncIterator[Trigger]:
         """Yields the records of all pages of trigger.list."""
@@ -6872,6 +7251,7 @@ class AsyncEntities:
         limit: int | None = ...,
         cursor: _String | None = ...,
         strong: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> AsyncIterator[LedgerRow]:
         """Yields the records of all pages of trigger.ledger."""
@@ -6897,6 +7277,7 @@ class AsyncEntities:
         partial: bool | None = ...,
         expired_since: _String | None = ...,
         brief: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> AsyncIterator[Item]:
         """Yields the records of all pages of item.list."""
@@ -6924,6 +7305,7 @@ class AsyncEntities:
         brief: bool | None = ...,
         text: _String,
         argument: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> AsyncIterator[Item]:
         """Yields the records of all pages of item.search."""
@@ -6934,6 +7316,7 @@ class AsyncEntities:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> AsyncIterator[Rule]:
         """Yields the records of all pages of rule.list."""
@@ -6954,6 +7337,7 @@ class AsyncEntities:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> AsyncIterator[Limit]:
         """Yields the records of all pages of limit.list."""
@@ -6964,6 +7348,7 @@ class AsyncEntities:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> AsyncIterator[Calendar]:
         """Yields the records of all pages of calendar.list."""
@@ -6974,6 +7359,7 @@ class AsyncEntities:
         cursor: _String | None = ...,
         strong: bool | None = ...,
         name: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> AsyncIterator[Automation]:
         """Yields the records of all pages of automation.list."""
@@ -7030,6 +7416,7 @@ class AsyncEntities:
         where: _Object | None = ...,
         data: bool | None = ...,
         brief: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> AsyncIterator[Run]:
         """Yields the records of all pages of run.list."""
@@ -7078,6 +7465,7 @@ class AsyncEntities:
         brief: bool | None = ...,
         text: _String,
         argument: bool | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> AsyncIterator[Run]:
         """Yields the records of all pages of run.search."""

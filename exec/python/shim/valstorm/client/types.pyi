@@ -269,6 +269,8 @@ class AutomationUpdateRequest(TypedDict):
     """lists ids of functions, automations and calendars that a dry run treats as existing"""
     applied: NotRequired[AppliedInput | _Object | None]
     """the project and the file that own the record; `null` detaches it from the project"""
+    project: NotRequired[_String]
+    """limits the request to this project"""
 
 class Backfill(TypedDict):
     """Backfill is the progress of a schedule's last backfill."""
@@ -414,6 +416,8 @@ class CalendarUpdateRequest(TypedDict):
     """lists ids of functions, automations and calendars that a dry run treats as existing"""
     applied: NotRequired[AppliedInput | _Object | None]
     """the project and the file that own the record; `null` detaches it from the project"""
+    project: NotRequired[_String]
+    """limits the request to this project"""
 
 class CallFailure(TypedDict):
     """CallFailure is a call that has failed or was canceled."""
@@ -1524,6 +1528,8 @@ class ItemCreateRequest(TypedDict):
     """its W3C trace context. In a create, it replaces the headers `traceparent` and `tracestate`. It never changes"""
     wait: NotRequired[_String | None]
     """how long the response to a create may wait for the end of the item, such as 30s"""
+    project: NotRequired[_String]
+    """limits the request to this project"""
 
 class ItemMoveInput(TypedDict):
     """ItemMoveInput is the new time of items. Set one of the fields."""
@@ -2012,6 +2018,8 @@ class LimitUpdateRequest(TypedDict):
     """lists ids of functions, automations and calendars that a dry run treats as existing"""
     applied: NotRequired[AppliedInput | _Object | None]
     """the project and the file that own the record; `null` detaches it from the project"""
+    project: NotRequired[_String]
+    """limits the request to this project"""
 
 class LimitUse(TypedDict):
     """LimitUse is what the runs of a limit do now."""
@@ -2337,6 +2345,11 @@ class Progress(TypedDict):
     """how much work there is; absent if unknown"""
     note: NotRequired[str]
     """one line of plain text, with at most 200 bytes"""
+
+class Projects(TypedDict):
+    """Projects is the response of project.list."""
+    projects: list[str]
+    """the names of the projects that own a record, sorted"""
 
 class Queue(TypedDict):
     """Queue has the unfinished runs of a pool: those of stored code, or those of tasks."""
@@ -2827,6 +2840,8 @@ class RuleCreateRequest(TypedDict):
     """lists ids of functions, automations and calendars that a dry run treats as existing"""
     applied: NotRequired[AppliedInput | _Object | None]
     """the project and the file that own the record; `null` detaches it from the project"""
+    project: NotRequired[_String]
+    """limits the request to this project"""
 
 class RuleMessage(TypedDict):
     """RuleMessage is a message or an event, with what this rule did."""
@@ -2934,6 +2949,8 @@ class RuleUpdateRequest(TypedDict):
     """lists ids of functions, automations and calendars that a dry run treats as existing"""
     applied: NotRequired[AppliedInput | _Object | None]
     """the project and the file that own the record; `null` detaches it from the project"""
+    project: NotRequired[_String]
+    """limits the request to this project"""
 
 _RunKeywords = TypedDict("_RunKeywords", {"try": NotRequired[bool]})
 
@@ -3882,6 +3899,8 @@ class TriggerCreateRequest(TypedDict):
     """lists ids of functions, automations and calendars that a dry run treats as existing"""
     applied: NotRequired[AppliedInput | _Object | None]
     """the project and the file that own the record; `null` detaches it from the project"""
+    project: NotRequired[_String]
+    """limits the request to this project"""
 
 class TriggerPage(TypedDict):
     """TriggerPage is one page of a list. `next` is "" on the last page."""
@@ -3958,6 +3977,8 @@ class TriggerUpdateRequest(TypedDict):
     """read-only: only its current value is accepted"""
     next_run: NotRequired[_Time | None]
     """read-only: only its current value is accepted"""
+    project: NotRequired[_String]
+    """limits the request to this project"""
 
 class Unmatched(TypedDict):
     """Unmatched lists the subjects of messages on which no rule has acted, the latest first. Each node counts only while it leads, and forgets at a restart."""
