@@ -146,3 +146,46 @@ func writeCode(t *testing.T, code string) string {
 	}
 	return file
 }
+
+// A person limits the lists to one project, and cancels all its items. Those of another project stay.
+func TestTheSwitcherLimitsListsAndBulkChangesToAProject(t *testing.T) {
+	p, _ := startNode(t)
+
+	u := visit(t, p, "/items")
+	u.sees("Scheduled items")
+	u.until("there is no switcher without projects", `!document.querySelector("nav select")`)
+
+	for _, project := range []string{"shop", "crm"} {
+		applyFiles(t, p, t.TempDir(), map[string]string{
+			"belfry.toml":        `project = "` + project + `"`,
+			project + "_mail.py": "# /// script\n# [tool.belfry]\n# ///\ndef execute(current_user, **kwargs): pass\n",
+		})
+		if out, errs, status := p.Belfry("item", "create", "--name", "letter of "+project, "--function", project+"_mail", "--in", "24h"); status != 0 {
+			t.Fatal(out, errs)
+		}
+	}
+	u.sees("letter of shop", "letter of crm")
+
+	u.choose("Project", "shop")
+	u.run(chromedp.Reload())
+	u.sees("This page shows only the project shop.", "letter of shop")
+	u.until("the other project is hidden", `!document.body.innerText.includes("letter of crm")`)
+	u.screenshots("light")
+	u.setColorScheme("dark")
+	u.screenshots("dark")
+
+	u.click("Cancel all that match…")
+	u.sees("1 queued item matches: project shop")
+	u.click("Cancel 1 item")
+	u.hears("1 item")
+
+	u.click("Secrets")
+	u.sees("This page is not limited to the project shop.")
+	u.click("Show all projects")
+
+	if out, _, _ := p.Belfry("item", "list", "--status", "Queued"); !strings.Contains(out, "letter of crm") || strings.Contains(out, "letter of shop") {
+		t.Errorf("the queued items are:\n%s", out)
+	}
+	u.click("Scheduled items")
+	u.sees("letter of crm")
+}

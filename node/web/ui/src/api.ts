@@ -3,6 +3,7 @@
 import { signal } from "@preact/signals"
 import { bulkChanges, reads } from "./operations"
 import { warnOfPastedKey } from "./pasted-key"
+import { projectOf } from "./project"
 import type { Trigger as Answer } from "./records"
 import { loadSession, loggedOut, session } from "./session"
 
@@ -56,7 +57,7 @@ function refuseEmptyFilters(name: string, input: object): void {
 
   for (const [field, value] of Object.entries(input)) {
     const empty = value === undefined || value === null || typeof value === "string" && !value.trim()
-    if (empty && field !== "reason") throw new ApiError("invalid", `The filter “${field}” is blank: type a value, or clear it.`)
+    if (empty && field !== "reason" && field !== "project") throw new ApiError("invalid", `The filter “${field}” is blank: type a value, or clear it.`)
   }
 }
 
@@ -78,6 +79,9 @@ export function requestId(): string {
 export async function ask<T>(name: string, input: object, signal?: AbortSignal, id = requestId()): Promise<T> {
   refuseEmptyFilters(name, input)
 
+  const project = projectOf(name, input)
+  const request = project ? { ...input, project } : input
+
   const warning = !reads.has(name) && warnOfPastedKey(name, input)
   if (warning) throw new ApiError("pasted_key", warning)
 
@@ -85,7 +89,7 @@ export async function ask<T>(name: string, input: object, signal?: AbortSignal, 
   try {
     for (let failed = 0; ;) {
       try {
-        return await send<T>(name, input, id, signal)
+        return await send<T>(name, request, id, signal)
       } catch (error) {
         const { code, field, retryAfter } = failure(error)
         if (code === "timeout" && field === "open") continue // it continues the deletion of a rule, or a bulk change

@@ -41,7 +41,7 @@ function useHits<R>(operation: string, input: { limit: number } | undefined, mos
     return sofar
   }
 
-  const { value, error } = useAnswer<Page<R>>(operation, input, [], search)
+  const { value, error } = useAnswer<Page<R>>(operation, input && { ...input, project: undefined }, [], search)
   const sofar = progress?.key === key ? progress.sofar : undefined
   const page = value ?? sofar
   return {

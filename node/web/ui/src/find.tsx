@@ -48,7 +48,7 @@ export function Find({ close }: { close: () => void }) {
   const [text, setText] = useState("")
   const [picked, setPicked] = useState("") // by its key, since older results may arrive above it
   const words = text.trim()
-  const input = words ? { name: words, limit: each } : undefined
+  const input = words ? { name: words, limit: each, project: undefined } : undefined
   const found = [
     ["Schedule", useAnswer<Page<Meta>>("trigger.list", input)],
     ["Function", useAnswer<Page<Meta>>("function.list", input)],
@@ -60,7 +60,7 @@ export function Find({ close }: { close: () => void }) {
   const looksLikeData = /[=@\d]/.test(words)
   const named = useNameHits(words)
   const withArgument = useArgumentHits(seesContents() ? words : "", looksLikeData)
-  const keyed = words && seesContents() ? { key: words.replace(/\*$/, "") + "*", limit: each } : undefined
+  const keyed = words && seesContents() ? { key: words.replace(/\*$/, "") + "*", limit: each, project: undefined } : undefined
   const items = useAnswer<Page<Item>>("item.list", keyed), runs = useAnswer<Page<Run>>("run.list", keyed && { ...keyed, brief: true })
   const withKey = [...items.value?.records ?? [], ...runs.value?.records.filter(run => run.source.kind !== "item") ?? []]
   const canvas = useCanvasHit(words)

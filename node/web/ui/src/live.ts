@@ -2,6 +2,7 @@
 import { signal } from "@preact/signals"
 import { useEffect, useRef, useState } from "preact/hooks"
 import { ApiError, ask, failure, known, type Meta } from "./api"
+import { projectOf } from "./project"
 import { place } from "./route"
 import { loadSession, loggedOut, may } from "./session"
 
@@ -116,7 +117,7 @@ const hidden = new ApiError("hidden", "hidden for your role")
  */
 export function useAnswer<T>(name: string, input: object | undefined, watched: string[] = [], askFor: (name: string, input: object, signal: AbortSignal) => Promise<T> = ask): Answer<T> {
   const refused = !!input && !may(name) && name !== "run.get" && !("approver" in input) // approvers need no role
-  const key = input && !refused ? JSON.stringify([name, input, watched]) : undefined
+  const key = input && !refused ? JSON.stringify([name, input, watched, projectOf(name, input)]) : undefined
   const [state, setState] = useState<{ key?: string; value?: T; error?: ApiError; reload(): void }>({ reload() {} })
   useEffect(() => {
     if (!key) return

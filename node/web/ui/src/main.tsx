@@ -10,6 +10,8 @@ import { runStatusOptions } from "./list"
 import { ManualLink } from "./manual"
 import { onDemand } from "./on-demand"
 import { Action, AskedFirst, Dialog, heading, said } from "./parts"
+import { chosenProject, forms } from "./project"
+import { ProjectNote, ProjectSwitcher } from "./project-switcher"
 import type { ClusterStatus } from "./records"
 import { comeBack, decoded, place } from "./route"
 import { loadSession, loggedOut, may, session } from "./session"
@@ -84,14 +86,12 @@ const pages: Record<string, Entry> = {
   cluster: { title: "Cluster", group: "Manage", list: Cluster, reads: "cluster.status" },
 }
 
-const forms = ["new", "edit", "copy"] // in the query
-
 function Content({ page, id }: { page?: Entry; id: string }) {
   if (!page || id && !page.record) return <><h1>Page not found</h1><p>The address may be wrong. <a class="text" href="/">Go to the timeline</a></p></>
   const anyRole = id && (page.record === RunPage || page.record === UserPage) // for approvals, and one's own tokens
   const needs = page.writes && forms.some(name => place.value.query.has(name)) ? page.writes : page.reads
   if (!anyRole && !may(needs)) return <NoAccess />
-  return id && page.record ? <page.record key={id} id={decoded(id)} /> : <page.list />
+  return id && page.record ? <page.record key={id} id={decoded(id)} /> : <page.list key={chosenProject.value} />
 }
 
 /** Who is logged in. */
@@ -104,6 +104,7 @@ function Nav({ current, cluster }: { current: string; cluster?: ClusterStatus })
   return <nav aria-label="Main">
     <SkipLink />
     <a class="brand" href="/"><img src="/icon.svg" width="18" height="18" alt="" />Belfry</a>
+    <ProjectSwitcher />
     {groups.map(group => <NavGroup key={group} group={group} current={current} />)}
     <ManualLink />
     <Me />
@@ -131,7 +132,8 @@ function ZoneChoice() {
 }
 
 function Total({ of }: { of: string }) {
-  const answer = useAnswer<{ count: number }>(of + ".count", of === "item" ? { status: "Queued", without_built_in: true } : {}, [of])
+  const filters = of === "item" ? { status: "Queued", without_built_in: true } : {}
+  const answer = useAnswer<{ count: number }>(of + ".count", { ...filters, project: chosenProject.value || undefined }, [of])
   return <span class="count">{answer.value?.count.toLocaleString("en")}</span>
 }
 
@@ -168,6 +170,7 @@ function App() {
       <Lost />
       {cluster?.hold && <OnHold hold={cluster.hold} />}
       <NextTime />
+      <ProjectNote />
       <Content page={page} id={id} />
       <p class="clocks soft"><ZoneChoice /></p>
     </main>

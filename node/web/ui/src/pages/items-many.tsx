@@ -4,6 +4,7 @@ import { ApiError, ask, Question, requestId, type Item } from "../api"
 import { checkDue, useNames } from "../fields"
 import { now, useAnswer } from "../live"
 import { count, Dialog, ErrorNote, Field, type Fields, Form, reasonField, say } from "../parts"
+import { withPageProject } from "../project"
 import { fromInput, lengthOf, moment } from "../time"
 import { shownZone } from "../zones"
 
@@ -13,9 +14,9 @@ interface Done { matched: number; canceled?: number; updated?: number }
 /** What the filters are, in words. */
 function Filters({ filters }: { filters: object }) {
   const functions = useNames("function"), users = useNames("user"), rules = useNames("rule")
-  const { name, key, rule = "", function: id = "", running_user: user = "", due_after: from, due_before: to } = filters as Record<string, string>
+  const { project, name, key, rule = "", function: id = "", running_user: user = "", due_after: from, due_before: to } = filters as Record<string, string>
   const words = [
-    name && `name contains “${name}”`, key && `key “${key}”`, rule && `rule ${rules[rule] ?? rule}`, id && `function ${functions[id] ?? id}`, user && `runs as ${users[user] ?? user}`,
+    project && `project ${project}`, name && `name contains “${name}”`, key && `key “${key}”`, rule && `rule ${rules[rule] ?? rule}`, id && `function ${functions[id] ?? id}`, user && `runs as ${users[user] ?? user}`,
     from && `due from ${moment(from, now.peek())}`, to && `due before ${moment(to, now.peek())}`,
   ].filter(Boolean)
   return words.length ? <b>{words.join(", ")}</b> : <>no filter is set, so this includes all of them</>
@@ -26,7 +27,7 @@ function Filters({ filters }: { filters: object }) {
  * as it was read, until check finds another one and says so.
  */
 function useMatched({ filters, chosen, close }: ManyProps) {
-  const [input] = useState({ ...(chosen.length ? { ids: chosen.map(item => item.id) } : filters), status: "Queued" })
+  const [input] = useState(withPageProject({ ...(chosen.length ? { ids: chosen.map(item => item.id) } : filters), status: "Queued" }))
   const byHand = "ids" in input
   const what = (one: boolean) => byHand ? one ? "is selected" : "are selected" : <>{one ? "matches" : "match"}: <Filters filters={input} /></>
   const answer = useAnswer<Done>("item.cancel_many", { ...input, dry_run: true })

@@ -4,6 +4,7 @@ import { useState } from "preact/hooks"
 import { ApiError, ask, failure, type Page, requestId, type Run } from "../api"
 import { refresh, useAnswer } from "../live"
 import { askFirst, count, type Fields, say } from "../parts"
+import { withPageProject } from "../project"
 import { go } from "../route"
 import { me } from "../session"
 import type { RetriedMany } from "../records"
@@ -53,7 +54,7 @@ function sayNone(found: RetriedMany, status: string): void {
 export async function askRunAgain(which: Which, done?: () => void, what?: ComponentChildren): Promise<void> {
   const status = (which.status ?? "Failed").toLowerCase()
   const isUndone = status !== "completed" // users rerun completed runs to do all their work again
-  const { cautious, found } = await countRuns({ ...which, ...(isUndone ? { keep_steps: true } : { repeat: true }) })
+  const { cautious, found } = await countRuns(withPageProject({ ...which, ...(isUndone ? { keep_steps: true } : { repeat: true }) }))
   const request = { ...cautious, repeat: true }
   if (!found.matched && !found.doubtful) return sayNone(found, status)
 

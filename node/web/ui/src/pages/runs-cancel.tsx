@@ -1,6 +1,7 @@
 // Cancels many open runs, on the server: those that are selected, or all that match the filters.
 import { ApiError, ask, type Page, requestId, type Run } from "../api"
 import { askFirst, count, type Fields, reasonField, say } from "../parts"
+import { withPageProject } from "../project"
 import type { CanceledMany } from "../records"
 
 /** The ids of runs, or filters of run.list. */
@@ -13,7 +14,8 @@ const listsItems = (which: Which) => which.ids ? which.ids.some(id => itemPrefix
 
 /** Counts the runs and asks. Runs that are created while the question is open are spared. */
 export async function askCancelRuns(which: Which, done?: () => void): Promise<void> {
-  const request = { ...(which.ids ? { ids: which.ids.map(id => id.replace(itemPrefix, "run_")) } : await upToNewest(which)), runs_only: !listsItems(which) }
+  const options = withPageProject({ runs_only: !listsItems(which) })
+  const request = { ...(which.ids ? { ids: which.ids.map(id => id.replace(itemPrefix, "run_")) } : await upToNewest(which)), ...options }
   const { matched } = await ask<CanceledMany>("run.cancel_many", { ...request, dry_run: true })
   if (!matched) throw noneOpen()
 

@@ -13,7 +13,7 @@ import type { FailuresView, TimelineView } from "../records"
 
 /** Whether Belfry has no record of a kind; undefined until the node has responded. */
 function useHasNo(kind: string, isAsked: boolean): boolean | undefined {
-  const { value, error } = useAnswer<Page<Meta>>(kind + ".list", isAsked ? { limit: 1 } : undefined, [kind])
+  const { value, error } = useAnswer<Page<Meta>>(kind + ".list", isAsked ? { limit: 1, project: undefined } : undefined, [kind])
   if (value) return !value.records.length
 
   return error ? false : undefined
