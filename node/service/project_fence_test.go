@@ -130,7 +130,7 @@ func requestsForPay() map[string][]string {
 		"run.signal": {`{"id":"$run","name":"go"}`, `{"key":"run","name":"go"}`}, "run.skip": {`{"id":"$run"}`},
 		"run.cancel": {`{"id":"$run"}`}, "run.cancel_many": queued, "run.retry_many": {`{"status":"Failed","repeat":true}`},
 
-		"cluster.reload": all,
+		"audit.events": all, "cluster.reload": all,
 	}
 
 	for _, entity := range api.Ownable() {
