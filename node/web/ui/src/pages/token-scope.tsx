@@ -11,7 +11,7 @@ const byFunction = "functions"
 const byProject = "project"
 
 /** What a scoped token gets only on request, by its value in also. */
-const extras = { "trigger.*": "Also manage their schedules", "run.signal": "Also send signals to their runs, which can approve them" }
+const extras = { "trigger.*": "Also manage schedules", "run.signal": "Also send signals, which can approve a run" }
 
 /** The usual jobs of programs, by their operations. */
 const jobs = {
@@ -61,7 +61,7 @@ export function ScopeFields({ error }: { error?: ApiError }) {
     {scope === byFunction && <InputField label="Functions" name="functions" error={error} hint="Such as shop.*, mail.send" required autocomplete="off" />}
     {scope === byProject && <InputField label="Project" name="project" error={error} hint="Its name in belfry.toml" required autocomplete="off" />}
     {(scope === byFunction || scope === byProject) && Object.entries(extras).map(([name, label]) =>
-      <label key={name}><input type="checkbox" name={name} /> {label}</label>)}
+      <p key={name}><label><input type="checkbox" name={name} /> {label}</label></p>)}
     {scope === custom && <InputField label="Operations" name="only" error={error} hint="Such as item.create, item.get" required autocomplete="off" />}
   </>
 }

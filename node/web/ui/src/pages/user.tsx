@@ -3,7 +3,7 @@ import { useState } from "preact/hooks"
 import { ask, askAll } from "../api"
 import { Options } from "../fields"
 import { useAnswer } from "../live"
-import { Action, askFirst, Empty, Field, type Fields, InputField, say, useHeading, When } from "../parts"
+import { Action, askFirst, Empty, Field, type Fields, InputField, say, sentenceOf, useHeading, When } from "../parts"
 import type { Hook, Link, NewTokenInfo, TokenInfo, Tokens, User } from "../records"
 import { go } from "../route"
 import { may, me, session } from "../session"
@@ -42,7 +42,7 @@ export function UserPage({ id }: { id: string }) {
         ? <table>
           <thead><tr><th>Kind</th><th>Name</th><th>Created</th><th>Expires</th><th><span class="unseen">Delete</span></th></tr></thead>
           <tbody>{tokens.map(token => <tr key={token.id}>
-            <td>{token.kind}</td>
+            <td class="whole">{token.kind}</td>
             <td title={token.name}>{nameOf(token)}{token.only && <div><small>{scopeInWords(token) && `for ${scopeInWords(token)}: `}only {token.only.join(", ")}</small></div>}</td>
             <td data-label="made"><When at={token.created_date} away={false} seconds={false} /> <small>by {token.created_by}</small></td>
             <td data-label="ends">{token.expires ? <When at={token.expires} seconds={false} /> : "never"}</td>
@@ -83,7 +83,7 @@ function askToken(id: string): void {
     const { token, only, note } = made
     const scope = scopeInWords(made)
     showSecret(`The new token of ${id}`, token, only
-      ? <>It may call only {only.join(", ")}{scope && `, for ${scope}`}. {note && <b class="bad">{note}. </b>}
+      ? <>It may call only {only.join(", ")}{scope && `, for ${scope}`}. {note && <b class="bad">{sentenceOf(note)} </b>}
         Over NATS, it has the subject prefix <code>{made.subject_prefix}</code> and the inbox prefix <code>{made.inbox_prefix}</code>.</>
       : <>Keep it in a password manager, as the password for the name <b>{id}</b>.</>)
   }
