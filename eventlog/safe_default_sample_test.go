@@ -15,6 +15,10 @@ func safeDefaultSamples(head eventlog.RunAttempt) []payloadOf {
 	}
 }
 
+func triggerKeySamples() []payloadOf {
+	return []payloadOf{{eventlog.EntityTrigger, &eventlog.TriggerCreated{Name: "digest", TriggerSpec: eventlog.TriggerSpec{CronSchedule: "@daily", Key: "customer/42/digest"}}}}
+}
+
 // strictSamples are the first step and the first wait of a run.
 func strictSamples(head eventlog.RunAttempt) []payloadOf {
 	step := &eventlog.StepEnded{RunAttempt: head, Strict: true, RunStep: eventlog.RunStep{Name: "order"}}

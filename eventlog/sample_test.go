@@ -243,6 +243,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, confidentialSamples()...)
 	payloads = append(payloads, followSamples(head)...)
 	payloads = append(payloads, payloadOf{eventlog.EntityUser, &eventlog.TokenScoped{Token: "2c26b46b68ff", Project: "shop", Also: []string{"run.signal"}}})
+	payloads = append(payloads, triggerKeySamples()...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -28,6 +28,7 @@ const TriggerOpenRunsMax = 500
 // TriggerSpec holds the fields of a trigger. Callers set all but Anchor, ServedUntil and NextRun.
 type TriggerSpec struct {
 	Description   string         `json:"description"`
+	Key           string         `json:"key,omitzero" cbor:"key,omitempty"` // never changes, and gives the id; runs do not take it
 	CronSchedule  string         `json:"cron_schedule"`
 	TimeZone      string         `json:"time_zone,omitzero"` // of CronSchedule, such as Europe/Berlin; "": UTC
 	Function      Ref            `json:"function,omitzero"`  // either this or Automation is set

@@ -95,6 +95,9 @@ func Export(ctx context.Context, belfry Belfry, dir string, decode Decode, optio
 	}
 	x.takeApp(p, fresh, options.Overwrite)
 	x.add(x.lacking(p, fresh, options))
+	if rs.hasKeyed && (fresh || options.All) {
+		x.notef("the schedules with a key are left out, since a project cannot own them: see belfry trigger list --key '*'")
+	}
 	if len(x.masked) > 0 {
 		return Exported{}, fmt.Errorf("nothing was written, since a file would get *** in place of a secret in %s: give it to the function through env instead; if it is not confidential, make it a variable and write that field again",
 			strings.Join(x.masked, ", "))

@@ -83,6 +83,17 @@ type records struct {
 	all    []*record // by kind, the oldest first
 	byID   map[string]*record
 	byName map[named][]*record
+	// hasKeyed says that schedules with a key are left out. They belong to their backend, so a project neither adopts nor exports them.
+	hasKeyed bool
+}
+
+func hasKey(schedule jsontext.Value) bool {
+	var t struct {
+		Key    string   `json:"key"`
+		Hidden []string `json:"hidden"`
+	}
+	_ = json.Unmarshal(schedule, &t) // decodeRecord has read it
+	return t.Key != "" || slices.Contains(t.Hidden, "key")
 }
 
 // named returns the oldest record of a name, or nil.
@@ -110,6 +121,11 @@ func readRecords(ctx context.Context, belfry Belfry) (*records, error) {
 			if err != nil {
 				return nil, err
 			}
+			if entity == eventlog.EntityTrigger && hasKey(listed[n]) {
+				rs.hasKeyed = true
+				continue
+			}
+
 			rs.all, rs.byID[r.ID] = append(rs.all, r), r
 			rs.byName[named{entity, r.Name}] = append(rs.byName[named{entity, r.Name}], r)
 		}

@@ -94,7 +94,7 @@
 //
 // Of keys, messages and rules, judged by Commit:
 //
-//	K1  No two open items or runs have the same key, and a key never changes.
+//	K1  No two open items or runs have the same key, and a key never changes. The same holds among triggers.
 //	M1  The events after a message are those that its effects name, with their key, time and
 //	    count. No other event is the work of a rule. Only the commit of a hand-back may also merge two
 //	    items of a key, with the sum of their counts. A stopped run may pass its count on as it is canceled.

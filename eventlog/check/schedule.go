@@ -12,6 +12,7 @@ type schedules struct {
 	jobs     *jobs
 	triggers map[string]*Trigger
 	closed   map[string]*closedDays // by the id of the calendar
+	keyed    map[string]*Trigger    // the last one that had a key
 	touched  []*Trigger             // in this commit
 
 	occurrences map[occurrenceKey][]*Run // without their reruns
@@ -50,7 +51,27 @@ func (s *schedules) event(e *Event) (rewound bool) {
 		s.calendar.learnOffsets(t, *e.Data.NextRun)
 	}
 	t.stale = false
+	s.judgeKey(t, e)
 	return s.apply(t, e)
+}
+
+// judgeKey judges K1.
+func (s *schedules) judgeKey(t *Trigger, e *Event) {
+	switch {
+	case e.Data.Key == nil:
+	case e.verb != "created":
+		s.findings.fail("K1", e.place(), "%s at %d changes the key of trigger %s", e.Type, e.Seq, t.ID)
+	default:
+		key := *e.Data.Key
+		if other := s.keyed[key]; other != nil && other.Status != deleted {
+			s.findings.fail("K1", e.place(), "trigger %s is created at %d with the key of trigger %s", t.ID, e.Seq, other.ID)
+		}
+
+		if s.keyed == nil {
+			s.keyed = map[string]*Trigger{}
+		}
+		s.keyed[key] = t
+	}
 }
 
 // apply judges and applies an event of a trigger that exists.

@@ -298,9 +298,19 @@ func brokenTriggerLogs() map[string]triggerCase {
 }
 
 // The judge reports each planted error of a trigger, and nothing in a valid log.
+func keyedTriggerLogs() map[string]triggerCase {
+	second := with("name", "t", "key", "k", "cron_schedule", "@yearly", "function", function, "active", false, "anchor", at(0.7))
+	return map[string]triggerCase{
+		"the key of a deleted trigger": {trigger("key", "k").write("trigger.deleted", triggerID, 0.6, with()).write("trigger.created", "sts_2", 0.7, second), ""},
+		"the key of another trigger":   {trigger("key", "k").write("trigger.created", "sts_2", 0.7, second), "K1: trigger sts_2 is created at 2 with the key"},
+		"an update of a key":           {trigger("key", "k").write("trigger.updated", triggerID, 0.7, with("key", "l", "next_run", at(1))), "K1: belfry.trigger.updated at 2 changes the key"},
+	}
+}
+
 func TestTheJudgeOfTriggers(t *testing.T) {
 	cases := validTriggerLogs()
 	maps.Copy(cases, brokenTriggerLogs())
+	maps.Copy(cases, keyedTriggerLogs())
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			v := check.Log(c.log.render())

@@ -56,13 +56,18 @@ var settable = func() map[eventlog.Entity][]string {
 	names := map[eventlog.Entity][]string{}
 	for _, entity := range Ownable() {
 		for f := range reflect.TypeOf(KindOf(entity).Input).Fields() {
-			if name, _, _ := strings.Cut(f.Tag.Get("json"), ","); !f.Anonymous && name != "id" && name != "if_revision" {
+			if name, _, _ := strings.Cut(f.Tag.Get("json"), ","); !f.Anonymous && !isOnlyForRequests(entity, name) {
 				names[entity] = append(names[entity], name)
 			}
 		}
 	}
 	return names
 }()
+
+// isOnlyForRequests says whether files cannot have a field. A file names its schedules, so they have no key.
+func isOnlyForRequests(entity eventlog.Entity, field string) bool {
+	return field == "id" || field == "if_revision" || entity == eventlog.EntityTrigger && (field == "key" || field == "again")
+}
 
 // Fields are the fields of a record or of a request, by their names.
 type Fields map[string]jsontext.Value

@@ -15,6 +15,7 @@ const BackfillYearsMax = 50
 // offset they are local to the schedule. A date alone means that whole day. To defaults to now, and ends there at the latest.
 type TriggerBackfill struct {
 	ID     string `json:"id,omitzero"`
+	Key    string `json:"key,omitzero"`     // in place of ID
 	From   string `json:"from,omitzero"`    // the first time or day, inclusive
 	To     string `json:"to,omitzero"`      // the last time or day, inclusive; default: now
 	DryRun bool   `json:"dry_run,omitzero"` // counts the due times, and starts nothing

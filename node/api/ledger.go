@@ -13,6 +13,7 @@ const LedgerTotalsMax = 530_000
 // are local to the schedule. A date alone means that whole day.
 type TriggerLedger struct {
 	ID     string `json:"id,omitzero"`
+	Key    string `json:"key,omitzero"`  // in place of ID
 	From   string `json:"from,omitzero"` // the first time or day, inclusive; default: the first day of the month of To
 	To     string `json:"to,omitzero"`   // the last time or day, inclusive; default: now
 	Limit  *int   `json:"limit,omitzero"`

@@ -6,7 +6,7 @@ import "github.com/belfryhq/belfry/eventlog"
 type Get struct {
 	ID     string `json:"id,omitzero"`
 	Name   string `json:"name,omitzero"` // the whole name, in place of ID
-	Key    string `json:"key,omitzero"`  // in place of ID: selects the unfinished item or run with this key, or else the newest
+	Key    string `json:"key,omitzero"`  // in place of ID: selects the schedule with this key, or the unfinished item or run, or else the newest
 	Strong bool   `json:"strong,omitzero"`
 }
 

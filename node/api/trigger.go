@@ -51,6 +51,8 @@ type TriggerList struct {
 	Function *RefInput `json:"function,omitzero"`  // selects the schedules of this function or automation
 	Name     string    `json:"name,omitzero"`      // a part of the name, in upper or lower case
 	TimeZone string    `json:"time_zone,omitzero"` // selects the schedules in this time zone, such as Europe/Berlin or UTC
+	Key      string    `json:"key,omitzero"`       // selects by key; with * at its end, by the beginning of the key
+	Where    *Where    `json:"where,omitzero"`     // selects by values in the data, such as {"customer.id": 5}
 }
 
 // Pause names the schedule or the rule to pause or to resume.
@@ -68,7 +70,8 @@ type Pause struct {
 // TriggerRun asks for a manual run of a schedule. Wait is a duration: the
 // response comes when the run has ended, or when the wait is over.
 type TriggerRun struct {
-	ID string `json:"id,omitzero"`
+	ID  string `json:"id,omitzero"`
+	Key string `json:"key,omitzero"` // in place of ID
 	// Data replaces the schedule's data for this run.
 	Data jsontext.Value `json:"data,omitzero"`
 	Wait string         `json:"wait,omitzero"`
@@ -103,12 +106,16 @@ type TriggerInput struct {
 	Timeout       *string        `json:"timeout,omitzero"`
 	Calendar      *RefInput      `json:"calendar,omitzero"`
 	OnClosed      *string        `json:"on_closed,omitzero"`
+	// Key names the schedule in an update, in place of ID. Again is for a create.
+	Key   *string `json:"key,omitzero"`
+	Again *string `json:"again,omitzero"` // what a create does if a schedule has its Key: refuse it, keep the old one, or replace its fields
 	Options
 }
 
 // Preview asks for the due times of a schedule, or of an expression in a time zone.
 type Preview struct {
 	ID           string    `json:"id,omitzero"`
+	Key          string    `json:"key,omitzero"`           // in place of ID
 	CronSchedule string    `json:"cron_schedule,omitzero"` // a cron expression, in place of ID
 	TimeZone     string    `json:"time_zone,omitzero"`     // the time zone; default: UTC, or that of the schedule
 	Calendar     *RefInput `json:"calendar,omitzero"`      // the calendar; default: none, or that of the schedule
@@ -130,8 +137,12 @@ type Previewed struct {
 
 func triggerKind() Kind {
 	fields := []Field{
-		{Name: "name", Means: "a name of at most 200 characters; it need not be unique", Help: "its `NAME`"},
+		{Name: "name", Means: "a name of at most 200 characters; it need not be unique. Default with a `key`: the name of the function", Help: "its `NAME` (default with --key: the function's)"},
 		descriptionField(),
+		{
+			Name: "key", Means: "your own identifier, at most 500 characters: no other schedule has it. It never changes",
+			Help: "its `KEY`, such as customer/42/digest: no other schedule has it",
+		},
 		{Name: "cron_schedule", Means: "the [cron expression](../cron-syntax.md): five or six fields, a macro such as `@daily`, or `@every 90m`", Flag: "cron", Help: "when: an `EXPRESSION` such as '0 12 * * 5', '@daily' or '@every 90s'"},
 		{Name: "time_zone", Means: "the time zone of `cron_schedule`, such as `Europe/Berlin`; default: `UTC`", Help: "the `ZONE` of the cron expression, such as Europe/Berlin (default: UTC)"},
 	}
@@ -175,8 +186,11 @@ func triggerKind() Kind {
 		Fields: fields,
 		Examples: []string{
 			`belfry trigger create --name 'Weekly Report' --cron '0 12 * * 5' --function hello --data '{"report_type": "summary"}'`,
+			"belfry trigger create --key customer/42/digest --again replace --cron '0 8 * * 1' --function hello",
 			"belfry trigger get 'Weekly Report'",
+			"belfry trigger get --key customer/42/digest",
 			"belfry trigger list --active --function hello",
+			"belfry trigger list --key 'customer/42/*'",
 			"belfry trigger count --active",
 			"belfry trigger update 'Weekly Report' --cron '0 9 * * 1'",
 			"belfry trigger update 'Weekly Report' --active=false",

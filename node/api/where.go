@@ -7,11 +7,11 @@ import (
 	"slices"
 )
 
-// Where selects items or runs by their data. Each entry is a path, such as customer.id, with the value that the data must
+// Where selects items, runs or schedules by their data. Each entry is a path, such as customer.id, with the value that the data must
 // have there. The value "5" finds the string "5" and the number 5; "true", "false" and "null" work likewise. A list in the
 // data fits if one of its elements does.
 //
-// One request searches at most WhereRecordsMax records. So a page may be short or empty and still have a Next.
+// One request searches at most WhereRecordsMax items or runs. So a page may be short or empty and still have a Next.
 type Where map[string]string
 
 // UnmarshalJSONFrom also takes numbers, true, false and null as values.

@@ -16,6 +16,7 @@ type Doubt struct {
 // time is waived.
 type TriggerSettle struct {
 	ID     string `json:"id,omitzero"`
+	Key    string `json:"key,omitzero"`    // in place of ID
 	Time   string `json:"time,omitzero"`   // the time of a row of trigger.ledger, or a day with one row; local to the schedule without an offset
 	Run    string `json:"run,omitzero"`    // the id of a completed run that has done the work, such as a manual one
 	Reason string `json:"reason,omitzero"` // why the due time needs no run; optional beside Run

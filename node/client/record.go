@@ -18,7 +18,7 @@ func (c *Client) Functions() Records[api.FunctionInput, api.NamedList, api.Funct
 	return Records[api.FunctionInput, api.NamedList, api.Function]{c, "function"}
 }
 
-// Triggers are schedules. Deleting one cancels its runs that wait.
+// Triggers are schedules. Deleting one cancels its runs that wait. api.TriggerID gives the id of the one with a key.
 func (c *Client) Triggers() Records[api.TriggerInput, api.TriggerList, api.Trigger] {
 	return Records[api.TriggerInput, api.TriggerList, api.Trigger]{c, "trigger"}
 }

@@ -19,6 +19,10 @@ type Create struct {
 	ID     string
 	record draft // as the caller wrote it: decide resolves the references
 
+	// Run is an id for a run of a trigger whose fields the command replaces: see Update.Run.
+	Run  string
+	save triggerSave
+
 	namesAgain bool // in the request of a rule, whose draft has the default otherwise
 
 	role     eventlog.Role // of a new user; "" if the request names none
@@ -67,6 +71,15 @@ func (c Create) read(request Body) (Create, error) {
 			return c, err
 		}
 	}
+	if entity == eventlog.EntityTrigger {
+		return c.readTrigger(request)
+	}
+	return c.read(request)
+}
+
+// read fills and checks the draft.
+func (c Create) read(request Body) (_ Create, err error) {
+	by, entity := c.By, c.Entity
 	request = by.Zones.boundsInUTC(entity, request, "")
 	rest := takeFiles(c.record, request)
 	if request.hasNull() || request.MalformedWith("null") || entity == eventlog.EntityUser {
@@ -93,7 +106,7 @@ func (c Create) read(request Body) (Create, error) {
 	}
 	c.namesAgain = entity == eventlog.EntityRule && namesAgain(request)
 
-	badName := checkName(h.Name)
+	badName := c.checkName()
 	if i, ok := c.record.(*itemDraft); ok {
 		i.sender = senderOf(i.Data)
 		if i.takesTargetsName {
@@ -131,7 +144,10 @@ func (c Create) freeID(state *projection.State) error {
 // asks also names a user as whom a deleted function or automation is still due to run: only who acts for that user may choose
 // its code anew.
 func (c Create) asks(state *projection.State) access.Request {
-	if state.Deletion(c.Entity, c.ID).Seq == 0 {
+	if c.save.again == eventlog.AgainReplace {
+		return c.wantsTrigger(state, "create", c.ID)
+	}
+	if c.Entity == eventlog.EntityTrigger || state.Deletion(c.Entity, c.ID).Seq == 0 {
 		return c.wants(c.Entity, "create")
 	}
 	return c.wantsTarget(state, c.Entity, "create", c.ID)
@@ -140,6 +156,9 @@ func (c Create) asks(state *projection.State) access.Request {
 func (c Create) decide(state *projection.State) ([]eventlog.Event, error) {
 	if c.FromRun != nil {
 		return c.enqueue(state)
+	}
+	if c.save.key != "" && state.Trigger(c.ID) != nil {
+		return c.saveAgain(state, state.Trigger(c.ID))
 	}
 	return c.create(state)
 }

@@ -39,6 +39,7 @@ func (t *triggerDraft) created() eventlog.Payload {
 func (t *triggerDraft) check(by By, old draft) []error {
 	was := before[triggerDraft](old)
 	return []error{
+		t.checkKey(old),
 		readOnly("anchor", t.Anchor, was.Anchor),
 		readOnly("served_until", t.ServedUntil, was.ServedUntil),
 		readOnly("next_run", t.NextRun, was.NextRun),
@@ -81,9 +82,13 @@ func (t *triggerDraft) checkZone(by By, old string) error {
 
 func (t *triggerDraft) resolve(who runner, state *projection.State, old draft) error {
 	was := before[triggerDraft](old)
+	if t.Key != "" && t.Applied != nil {
+		return api.Errorf(api.Invalid, "applied", "a project cannot own a schedule with a key: leave out the key, or give the project's schedule another name")
+	}
 	if err := resolveTarget(state, &t.Function, &t.Automation, was.Function, was.Automation); err != nil {
 		return err
 	}
+	t.nameByTarget()
 	if err := (overrides{t.Pool, t.Timeout}).check(state, t.Function.ID, "schedule"); err != nil {
 		return err
 	}
@@ -138,8 +143,6 @@ func (by By) wantsTrigger(state *projection.State, verb, id string) access.Reque
 	return by.wants(eventlog.EntityTrigger, verb, t.Runner())
 }
 
-// trigger updates a trigger. Due occurrences are decided first, by the old fields. Those that wait, for a run or
-// during a hold, stay undecided, unless the schedule changes: then they are skipped.
 func (c Update) trigger(state *projection.State) ([]eventlog.Event, error) {
 	t, err := findTrigger(state, c.ID, c.IfRevision)
 	if err != nil {
@@ -150,7 +153,12 @@ func (c Update) trigger(state *projection.State) ([]eventlog.Event, error) {
 	if err != nil {
 		return nil, err
 	}
-	next := revised.(*triggerDraft)
+	return c.changeTrigger(state, t, old, revised.(*triggerDraft))
+}
+
+// changeTrigger gives a trigger the fields of next. Due occurrences are decided first, by the old fields. Those that wait, for
+// a run or during a hold, stay undecided, unless the schedule changes: then they are skipped.
+func (c Update) changeTrigger(state *projection.State, t *projection.Trigger, old, next *triggerDraft) ([]eventlog.Event, error) {
 	active := next.Active
 	next.Active = t.Active // a pause and a resume are events of their own
 	s, held, same := newSeries(c.By, t), state.Cluster().Held(), sameTimes(&next.TriggerSpec, &old.TriggerSpec)

@@ -48,6 +48,9 @@ func NewUpdate(by By, entity eventlog.Entity, request Body, run string) (Update,
 			return c, wrong
 		}
 	}
+	if entity == eventlog.EntityTrigger && request.Has("again") {
+		return c, api.Errorf(api.Invalid, "again", "only a create takes again: leave it out")
+	}
 	trial := newDraft(entity)
 	rest := takeFiles(trial, c.Fields)
 	err := fill(trial, entity, rest)

@@ -90,10 +90,14 @@ func (rd *Reader) triggerFilter(ctx context.Context, by Caller, in api.TriggerLi
 	if err == nil {
 		_, err = command.Zones(rd.scheduler.Zone).Find("time_zone", zone)
 	}
-	return func(t *projection.Trigger) bool {
+	match := func(t *projection.Trigger) bool {
 		return (in.Active == nil || bool(t.Active) == *in.Active) && (function == "" || t.Target() == function) &&
 			(in.TimeZone == "" || t.TimeZone == zone) && named(t.Name)
-	}, err
+	}
+	if err != nil {
+		return nil, err
+	}
+	return rd.withKeyAndData(ctx, by, in, match)
 }
 
 // scanTriggers takes something of each trigger in the caller's scope that matches, the newest first, up to a limit.

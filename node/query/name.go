@@ -13,8 +13,8 @@ import (
 // IDOf returns the id of the record that a get names. It fails unless the get has either an id or a name.
 func (rd *Reader) IDOf(ctx context.Context, by Caller, entity eventlog.Entity, in api.Get) (string, error) {
 	switch {
-	case in.Key != "": // the service has replaced that of an item or a run
-		return "", api.Errorf(api.Invalid, "key", "only items and runs are found by a key: give an id or a name")
+	case in.Key != "": // the service has replaced that of a schedule, an item or a run
+		return "", api.Errorf(api.Invalid, "key", "only schedules, items and runs are found by a key: give an id or a name")
 	case in.ID == "" && in.Name == "":
 		return "", api.Errorf(api.Invalid, "id", "id is missing: give an id or a name")
 	case in.ID != "" && in.Name != "":
@@ -115,8 +115,12 @@ func (rd *Reader) jobsNamed(ctx context.Context, by Caller, entity eventlog.Enti
 }
 
 // IDByKey returns the id of the open item or run with a key, or else of the newest one that had it. With one_at_a_time,
-// that is the head of the key's queue.
+// that is the head of the key's queue. It also finds the schedule with a key.
 func (rd *Reader) IDByKey(ctx context.Context, by Caller, entity eventlog.Entity, key string) (string, error) {
+	if entity == eventlog.EntityTrigger {
+		return rd.triggerByKey(ctx, by, key)
+	}
+
 	var job projection.Job
 	var refusal error
 	prefer := projection.Queued

@@ -26,12 +26,15 @@ func lastStart(ctx context.Context) time.Time {
 	return until.Add(-bulkRest)
 }
 
-// bulk is one request of a change of all items or runs that match a filter.
+// bulk is one request of a change of all items, runs or schedules that match a filter.
 type bulk struct {
 	*bulkMemory
 	changer *changer
 	r       *request
 	dryRun  bool
+	// refusal is the first error of a command, and refused the id of its record.
+	refusal error
+	refused string
 }
 
 // inBulk lets change work on what existed when the first request with this id arrived, or at the commit until if that is
@@ -69,7 +72,7 @@ func (ch *changer) inBulk(ctx context.Context, r *request, dryRun bool, until ui
 	return r.callerError(err)
 }
 
-// bulkChange is a change with one event for each record.
+// bulkChange is a change with one command for each record.
 type bulkChange interface {
 	// selected lists what matched at the commit until and is not changed yet.
 	selected(ctx context.Context, b *bulk) (query.Found, error)
@@ -131,8 +134,14 @@ func (b *bulk) workOff(ctx context.Context, of bulkChange, work backlog) (matche
 			break
 		}
 
+		n := slices.IndexFunc(results, func(r scheduler.Result) bool { return r.Err != nil })
+		if n >= 0 && b.refusal == nil {
+			b.refusal = results[n].Err
+			b.refused = work.left[n].ID
+		}
+
 		work.left = work.left[len(results):]
-		mayKeep = mayKeep && !slices.ContainsFunc(results, func(r scheduler.Result) bool { return r.Err != nil })
+		mayKeep = mayKeep && n < 0
 	}
 
 	if mayKeep {

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"sync"
@@ -120,10 +121,10 @@ func errUnfinished(what string) error {
 
 // tally counts the events of a request.
 type tally struct {
-	events     int
-	subjects   map[string]bool
-	last       eventlog.Time // of the latest event
-	lastCommit uint64        // that is counted
+	events      int // one for each changed schedule, although a pause may also skip due times and cancel runs
+	subjects    map[string]bool
+	first, last eventlog.Time // of the earliest and the latest event
+	lastCommit  uint64        // that is counted
 }
 
 // update reads the commits of the request that it has not counted yet.
@@ -147,8 +148,13 @@ func (t *tally) update(ctx context.Context, ch *changer, r *request) error {
 		}
 
 		t.lastCommit = seq
-		t.events += len(past)
+		ofTriggers := r.operation().Entity() == string(eventlog.EntityTrigger)
 		for _, p := range past {
+			if !ofTriggers || p.event.Entity == eventlog.EntityTrigger && !t.subjects[p.event.Subject] {
+				t.events++
+			}
+
+			t.first = cmp.Or(t.first, p.event.Time)
 			t.subjects[p.event.Subject] = true
 			t.last = p.event.Time
 		}

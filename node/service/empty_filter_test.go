@@ -29,7 +29,7 @@ func TestEveryBulkChangeRefusesEveryEmptyFilter(t *testing.T) {
 
 				others := `"function":"hello"`
 				if name == "function" {
-					others = `"running_user":"admin"`
+					others = `"name":"a"`
 				}
 
 				if verb == "item.update_many" {

@@ -180,6 +180,7 @@ func storedIn(st *projection.State, entity eventlog.Entity, id string) (stored i
 	switch r := st.Find(entity, id).(type) {
 	case *projection.Trigger:
 		stored.Function = r.Function.ID
+		stored.Key = r.Key
 		stored.Data = r.Data
 	case *projection.Rule:
 		stored.Function = r.Function.ID

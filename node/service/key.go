@@ -15,6 +15,9 @@ func (ch *changer) byKey(operation api.Operation, do verb) verb {
 
 	return func(ctx context.Context, r *request) (any, error) {
 		key, _ := r.body.Text("key")
+		if key == "" && entity == eventlog.EntityTrigger && r.body.Has("key") && !r.body.Has("id") && !r.selectsByName() {
+			return nil, api.Errorf(api.Invalid, "key", "key is empty or no string: give the key of a schedule, such as customer/42/digest")
+		}
 		if key == "" {
 			return do(ctx, r) // it has no key, or the verb says what is wrong
 		}

@@ -20,14 +20,26 @@ type triggers struct {
 
 func (h *triggers) verbs() map[string]verb {
 	return map[string]verb{
-		"create": h.records.create, "get": decoded(h.reader, h.records.get), "list": queries(h.reader, h.reader.ListTriggers), "count": queries(h.reader, h.reader.CountTriggers),
+		"create": h.create, "get": decoded(h.reader, h.records.get), "list": queries(h.reader, h.reader.ListTriggers), "count": queries(h.reader, h.reader.CountTriggers),
 		"update": h.update, "delete": changes(h.changer, h.records.newDelete),
 		"pause": changes(h.changer, command.NewPauseTrigger), "resume": changes(h.changer, command.NewResumeTrigger),
+		"pause_many": decoded(h.reader, h.pauseMany), "resume_many": decoded(h.reader, h.resumeMany), "delete_many": decoded(h.reader, h.deleteMany),
 		"run": decoded(h.reader, h.run), "preview": decoded(h.reader, h.preview),
 		"backfill": refusing(emptyBackfillEnd, decoded(h.reader, h.backfill)),
 		"settle":   decoded(h.reader, h.settle),
 		"ledger":   queries(h.reader, h.reader.Ledger),
 	}
+}
+
+// create also starts a run if it replaces the fields of a schedule that is due.
+func (h *triggers) create(ctx context.Context, r *request) (any, error) {
+	c, err := command.NewCreateOf(h.changer.by(r), eventlog.EntityTrigger, r.body, h.changer.scheduler.NewID(eventlog.PrefixTrigger))
+	if err != nil {
+		return nil, err
+	}
+
+	c.Run = h.changer.newRunID(c.ID)
+	return h.changer.change(ctx, r, c)
 }
 
 // update also starts a run if one is due by the old schedule.

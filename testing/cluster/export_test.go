@@ -207,3 +207,14 @@ func TestExportSaysWhatFilesCannotHold(t *testing.T) {
 	fresh.write("edited.txt", inBlock(`timeout = "1s"`))
 	fresh.run(0, "function update plain --file "+filepath.Join(fresh.dir, "edited.txt"), "only belfry apply reads them")
 }
+
+func TestAProjectLeavesSchedulesWithAKeyAlone(t *testing.T) {
+	setting.Long(t)
+	r := nightly(t)
+	r.ask("trigger.create", `{"key": "customer/42", "name": "weekly", "function": "report", "cron_schedule": "0 3 1 1 *"}`)
+	r.run(0, "export . --all", "0 files written", "the schedules with a key are left out")
+
+	r.edit("report.py", `name = "nightly"`, `name = "weekly"`)
+	r.run(0, "apply .", "1 created")
+	r.run(0, "trigger count --name weekly", "2")
+}

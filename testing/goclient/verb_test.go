@@ -68,6 +68,15 @@ func verbs() map[string]struct {
 		"trigger.backfill": {func(x ctx, c c) error {
 			return errorOf(c.BackfillTrigger(x, api.TriggerBackfill{ID: "sts_1", From: "2026-01-01"}))
 		}, `{"id":"sts_1","from":"2026-01-01"}`, true},
+		"trigger.pause_many": {func(x ctx, c c) error {
+			return errorOf(c.PauseTriggers(x, api.PauseTriggers{TriggerList: api.TriggerList{Key: "c/*"}}))
+		}, `{"key":"c/*"}`, true},
+		"trigger.resume_many": {func(x ctx, c c) error {
+			return errorOf(c.ResumeTriggers(x, api.ResumeTriggers{TriggerList: api.TriggerList{Key: "c/*"}}))
+		}, `{"key":"c/*"}`, true},
+		"trigger.delete_many": {func(x ctx, c c) error {
+			return errorOf(c.DeleteTriggers(x, api.DeleteTriggers{TriggerList: api.TriggerList{Key: "c/*"}}))
+		}, `{"key":"c/*"}`, true},
 		"trigger.settle": {func(x ctx, c c) error {
 			return errorOf(c.SettleTrigger(x, api.TriggerSettle{ID: "sts_1", Time: "2026-01-01", Undo: true}))
 		}, `{"id":"sts_1","time":"2026-01-01","undo":true}`, true},

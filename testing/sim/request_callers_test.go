@@ -45,7 +45,8 @@ func (a *sentRequest) writes() bool {
 
 // creates reports whether a successful request always stores an event.
 func (a *sentRequest) creates() bool {
-	mayExist := a.in["key"] != nil && a.in["again"] != "replace" && a.in["again"] != "follow" && a.verb != "run.retry" && a.verb != "rule.create"
+	makesNew := (a.in["again"] == "replace" || a.in["again"] == "follow") && a.verb != "trigger.create"
+	mayExist := a.in["key"] != nil && !makesNew && a.verb != "run.retry" && a.verb != "rule.create"
 	return !mayExist && (a.in["id"] == nil && strings.HasSuffix(a.verb, ".create") || makesRun(a.verb))
 }
 

@@ -188,13 +188,15 @@ func (d *drawer) ofRules(verb string) body {
 	return nil
 }
 
-// byKey lets one request in three name its item or run by a key, and one list or bulk change in three select by key.
+// byKey lets one request in three name its item, run or schedule by a key, and one list or bulk change in three select by key.
 func (d *drawer) byKey(verb string, in body) body {
 	entity, action, _ := strings.Cut(verb, ".")
 	switch {
 	case action == "run" && entity != "trigger":
 		return d.keyed(in)
-	case entity != "item" && entity != "run", !d.random.oneIn(3):
+	case verb == "trigger.create" && in["id"] == nil:
+		return d.keyed(in)
+	case entity != "item" && entity != "run" && entity != "trigger", !d.random.oneIn(3):
 	case slices.Contains([]string{"list", "count", "cancel_many", "update_many", "retry_many"}, action):
 		in["key"] = pick(d.random, []string{drawKey(d.random), "lead/*"})
 	case in["id"] != nil && action != "create" && action != "family":

@@ -39,7 +39,7 @@ func (d *drawer) ofLimits(verb string) (in body) {
 	return in
 }
 
-// ofCalendars returns a request of a verb that concerns calendars, backfills or timed pauses; nil for other verbs.
+// ofCalendars returns a request of a verb that concerns calendars, backfills, timed pauses or many schedules; nil for other verbs.
 func (d *drawer) ofCalendars(verb string) (in body) {
 	switch verb {
 	case "calendar.create", "calendar.update":
@@ -57,6 +57,8 @@ func (d *drawer) ofCalendars(verb string) (in body) {
 		in = pick(d.random, []body{{"reason": "by hand"}, {"run": d.id("run")}, {"undo": true}})
 		in["id"] = d.id("trigger")
 		in["time"] = time.Now().UTC().Truncate(time.Minute).Format(time.RFC3339)
+	case "trigger.pause_many", "trigger.resume_many", "trigger.delete_many":
+		in = pick(d.random, []body{{"key": "lead/*"}, {"key": drawKey(d.random)}, {"where": body{"n": 1}}, {"function": "hello", "dry_run": true}, {}})
 	case "trigger.ledger":
 		in = body{"id": d.id("trigger"), "from": fromNow(-time.Hour)}
 	case "trigger.pause":

@@ -38,7 +38,7 @@ func TestAnAuditorReadsWhatAnEditorReadsAndChangesNothing(t *testing.T) {
 func TestTheChangesOfAnOperator(t *testing.T) {
 	want := strings.Fields(`function.pause function.resume item.cancel item.cancel_many item.start limit.pause limit.resume rule.pause rule.resume
 		run.cancel run.cancel_many run.reopen run.resolve run.retry run.retry_many run.skip
-		trigger.backfill trigger.pause trigger.resume trigger.run trigger.settle`)
+		trigger.backfill trigger.pause trigger.pause_many trigger.resume trigger.resume_many trigger.run trigger.settle`)
 
 	if got := beyond(Operator, Auditor); !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)

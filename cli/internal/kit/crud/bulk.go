@@ -21,7 +21,7 @@ import (
 	"github.com/belfryhq/belfry/node/client"
 )
 
-// This file counts, confirms and repeats a change of all items or runs that match a filter.
+// This file counts, confirms and repeats a change of all items, runs or schedules that match a filter.
 
 // BulkOptions are the flags that all bulk changes have.
 type BulkOptions struct {
@@ -53,6 +53,8 @@ type bulkResponse struct {
 	Canceled      int           `json:"canceled"`
 	Updated       int           `json:"updated"`
 	Retried       int           `json:"retried"`
+	Changed       int           `json:"changed"`
+	Error         *api.Error    `json:"error"` // of the first schedule that was refused
 	Repeated      int           `json:"repeated"`
 	Deleted       int           `json:"deleted"`
 	Settled       int           `json:"settled"`
@@ -70,7 +72,7 @@ type bulkResponse struct {
 	raw           jsontext.Value
 }
 
-func (a bulkResponse) changed() int { return a.Canceled + a.Updated + a.Retried }
+func (a bulkResponse) changed() int { return a.Canceled + a.Updated + a.Retried + a.Changed }
 
 // noteLeftOut says which runs a request leaves out.
 func noteLeftOut(term *terminal.Terminal, a bulkResponse) {
@@ -138,6 +140,8 @@ func (o *BulkOptions) Run(ctx context.Context, s *cmdkit.Session, b BulkChange) 
 
 	sum, err := changeAll(ctx, s, b, counted)
 	switch {
+	case err == nil && sum.Error != nil:
+		return fmt.Errorf("%d of %s were %s, and Belfry has refused %s", sum.changed(), b.count(sum.Matched), b.Done, sum.Error.Message)
 	case err != nil && sum.changed() > 0:
 		return fmt.Errorf("%d of %s were %s, then: %w", sum.changed(), b.count(sum.Matched), b.Done, err)
 	case err != nil:
@@ -193,4 +197,4 @@ func printBulk(s *cmdkit.Session, response bulkResponse, text string) error {
 	return s.Term.Print(text, "\n")
 }
 
-func (b BulkChange) count(n int) string { return render.Count(n, b.Entity) }
+func (b BulkChange) count(n int) string { return render.Count(n, eventlog.Entity(b.Entity).Noun()) }

@@ -21,7 +21,7 @@ type Entity[R any] struct {
 	Kind     api.Kind
 	Form     *Form
 	Columns  []render.Column[R]
-	// KeyOf returns the key of an item or a run. It is nil for other records.
+	// KeyOf returns the key of an item, a run or a schedule. It is nil for other records.
 	KeyOf func(R) string
 	// ModuleOf returns the module of a function that is a task. It is nil for other records.
 	ModuleOf func(R) string

@@ -38,8 +38,13 @@ func (f Filter) flags() bind.Flags {
 		return f.Flags
 	}
 
-	where := bind.StringsFlag("where", "only those whose data has `FIELD=VALUE`, such as email=ann@example.com or customer.id=5; repeat it for more").KeepSpace()
-	return append(f.Flags, bind.Into(f.Where, where, parseWhere))
+	return append(f.Flags, WhereFilter(f.Where))
+}
+
+// WhereFilter binds --where.
+func WhereFilter(where **api.Where) bind.Flag {
+	flag := bind.StringsFlag("where", "only those whose data has `FIELD=VALUE`, such as email=ann@example.com or customer.id=5; repeat it for more").KeepSpace()
+	return bind.Into(where, flag, parseWhere)
 }
 
 func (f Filter) listFlags() bind.Flags {

@@ -6,7 +6,10 @@ from typing import Any
 from valstorm.client import BelfryError
 from valstorm.testing import FakeClient
 
-BULK = ("item.cancel_many", "item.update_many", "run.cancel_many", "run.retry_many")
+BULK = (
+    "item.cancel_many", "item.update_many", "run.cancel_many", "run.retry_many",
+    "trigger.pause_many", "trigger.resume_many", "trigger.delete_many",
+)
 EMPTY: tuple[Any, ...] = (None, "", " \t", {}, [""], (None,))
 
 

@@ -19,6 +19,7 @@ _DUE_TIMES = {
     "item.create": _ITEM, "item.create_many": _ITEM, "item.replace_many": _ITEM,
     "item.update": _ITEM, "item.update_many": _ITEM,
     "trigger.create": _BOUNDS, "trigger.update": _BOUNDS, "trigger.pause": ("until",), "limit.pause": ("until",),
+    "trigger.pause_many": ("until",),
 }
 
 
