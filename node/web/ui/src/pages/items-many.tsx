@@ -9,7 +9,7 @@ import { fromInput, lengthOf, moment } from "../time"
 import { shownZone } from "../zones"
 
 interface ManyProps { filters: object; chosen: Item[]; close: () => void; done: () => void }
-interface Done { matched: number; canceled?: number; updated?: number }
+interface Done { matched: number; canceled?: number; updated?: number; changed?: number; error?: { code: string; message: string } }
 
 /** What the filters are, in words. */
 function Filters({ filters }: { filters: object }) {
@@ -49,13 +49,14 @@ function useMatched({ filters, chosen, close }: ManyProps) {
 }
 
 /** Sends a request until nothing is left: each goes on for some seconds at most. */
-export async function untilDone(name: string, input: object, done: (answer: Done) => number): Promise<number> {
+export async function untilDone(name: string, input: object, done: (answer: Done) => number, noun = "item"): Promise<number> {
   const id = requestId() // answers with the sum of all that were sent under it
   for (let last = -1; ;) {
     const answer = await ask<Done>(name, input, undefined, id)
     const n = done(answer)
+    if (answer.error) throw new ApiError(answer.error.code, `${n.toLocaleString("en")} of ${count(answer.matched, noun)} changed. Belfry has refused ${answer.error.message}`)
     if (n >= answer.matched || n === last) return n
-    say(`${count(answer.matched - n, "item")} to go…`)
+    say(`${count(answer.matched - n, noun)} to go…`)
     last = n
   }
 }

@@ -9,8 +9,11 @@ import { actsFor, changesData } from "../session"
 import { useShowMore } from "../show-more"
 import { backfills } from "./schedule-backfill"
 
+/** Many schedules with a key share one name. */
+export const titleOf = (t: Trigger) => t.key ? `${t.name} (${t.key})` : t.name
+
 const one = (triggers: Trigger[]) => triggers.length === 1
-const named = (triggers: Trigger[]) => one(triggers) ? triggers[0]!.name : count(triggers.length, "schedule")
+const named = (triggers: Trigger[]) => one(triggers) ? titleOf(triggers[0]!) : count(triggers.length, "schedule")
 const tell = (left: number) => say(`${count(left, "schedule")} to go…`)
 
 export const actsForAll = (triggers: Trigger[]) => triggers.every(t => actsFor(t.running_user))
@@ -38,7 +41,7 @@ function Which({ triggers, alone }: { triggers: Trigger[]; alone: string }) {
   const { shown, more } = useShowMore(triggers, listedMax)
   if (one(triggers)) return <>{alone}</>
   return <>
-    {shown.map(t => <p key={t.id}>{t.name}{!t.active && <small> paused{t.pause_reason && `: “${t.pause_reason}”`}</small>}</p>)}
+    {shown.map(t => <p key={t.id}>{t.name}{t.key && <small> {t.key}</small>}{!t.active && <small> paused{t.pause_reason && `: “${t.pause_reason}”`}</small>}</p>)}
     {more}
   </>
 }
@@ -72,7 +75,7 @@ export function askPause(triggers: Trigger[]): void {
 
 /** Shows whether a schedule is active. A click pauses or resumes it. */
 export function Switch({ trigger: t, shortcut }: { trigger: Trigger; shortcut?: string }) {
-  return <Action needs="trigger.pause" runsAs={t.active ? undefined : t.running_user} on={t.active} label={`${t.name} is active`} shortcut={shortcut} act={() => t.active ? askPause([t]) : askResume([t])} />
+  return <Action needs="trigger.pause" runsAs={t.active ? undefined : t.running_user} on={t.active} label={`${titleOf(t)} is active`} shortcut={shortcut} act={() => t.active ? askPause([t]) : askResume([t])} />
 }
 
 /** Runs a schedule now with other data, once. */

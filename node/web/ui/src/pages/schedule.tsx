@@ -92,6 +92,7 @@ function Bound({ at, of }: { at: string; of: string }) {
 
 function Settings({ trigger: t }: { trigger: Trigger }) {
   const rows: [string, unknown][] = [
+    ["Key", hides(t, "key") ? <Hidden /> : t.key && <code>{t.key}</code>],
     ["When", <Words trigger={t} />],
     ["Time zone", <>{t.time_zone.replaceAll("_", " ")} {t.time_zone !== zone && may("trigger.update") && actsFor(t.running_user) && <button type="button" class="link text" onClick={() => askZone([t])}>Change to {cityOf(zone)}…</button>}</>],
     ["Calendar", t.calendar?.id && <><RefLink to={t.calendar} />: a run on a closed day {t.on_closed === "skip" ? "is skipped" : `moves to the ${t.on_closed} open day`}</>],

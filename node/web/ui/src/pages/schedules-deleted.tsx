@@ -8,7 +8,7 @@ import type { Event, Events } from "./audit-event"
 import { Words } from "./schedule-words"
 
 /** The fields that callers set. The id, the revision and the next run go on from the log. */
-const fields = ["id", "name", "description", "cron_schedule", "time_zone", "data", "active", "overlap", "catch_up", "catch_up_window", "jitter", "starts_at", "ends_at", "retry",
+const fields = ["id", "key", "name", "description", "cron_schedule", "time_zone", "data", "active", "overlap", "catch_up", "catch_up_window", "jitter", "starts_at", "ends_at", "retry",
   "priority", "start_within", "pool", "timeout", "on_closed"] as const
 const references = ["function", "automation", "running_user", "calendar"] as const
 

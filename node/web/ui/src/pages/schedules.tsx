@@ -1,21 +1,23 @@
 import { useRef } from "preact/hooks"
-import { askAll, type Page, type Run, type Status, type Trigger } from "../api"
+import { type Run, type Status, type Trigger } from "../api"
 import { runsOn } from "../cron-fields"
-import { filtersOf, Search, SelectBox, type Selection, useOrder, useSelection } from "../list"
+import { Search, SelectBox, type Selection, useOrder, useSelection } from "../list"
 import { now, useAnswer } from "../live"
 import { Action, count, Empty, RefLink, When } from "../parts"
 import type { FailuresView } from "../records"
 import { go, place, setQuery, useHere } from "../route"
-import { may } from "../session"
+import { may, seesContents } from "../session"
 import { age, moment } from "../time"
 import { cityOf, shownZone } from "../zones"
 import { HeldBriefly, useHeld } from "./held"
-import { actsForAll, askPause, askResume, askRun, behind, resumable, Switch } from "./schedule-actions"
+import { actsForAll, askPause, askResume, askRun, behind, resumable, Switch, titleOf } from "./schedule-actions"
 import { backfills } from "./schedule-backfill"
 import { ScheduleForm } from "./schedule-form"
 import { Words } from "./schedule-words"
 import { askZone } from "./schedule-zone"
 import { DeletedSchedules } from "./schedules-deleted"
+import { ChangeMatching } from "./schedules-many"
+import { useSchedules } from "./schedules-search"
 import { WaitingFor } from "./waiting"
 
 const rowsAtOnce = 100 // as many as run.recent takes
@@ -38,7 +40,7 @@ const target = (t: Trigger) => (t.function ?? t.automation)?.name ?? ""
 /** Finds what the list shows of a schedule, such as its next run in local time, and each weekday that "Mondays to Fridays" means. */
 const matches = (t: Trigger, failing: boolean, words: string[]) => {
   const next = !t.active ? "paused" : t.next_run ? moment(t.next_run, now.peek()) : "never again"
-  const text = [t.name, target(t), t.words, t.cron_schedule, t.time_zone, t.active && "active", next, t.pause_reason, failing && "failing"].join(" ").toLowerCase()
+  const text = [t.name, t.key, target(t), t.words, t.cron_schedule, t.time_zone, t.active && "active", next, t.pause_reason, failing && "failing"].join(" ").toLowerCase()
   return words.every(word => text.includes(word) || runsOn(t.cron_schedule, word))
 }
 
@@ -53,13 +55,12 @@ function useFailing(triggers: Trigger[]): (t: Trigger) => boolean {
 }
 
 function ScheduleList() {
-  const answer = useAnswer<Page<Trigger>>("trigger.list", filtersOf("function"), ["trigger", "run"], askAll)
+  const { answer, all, filters, words, total } = useSchedules()
   const { query } = place.value
   const filter = query.get("name") ?? ""
   const by = (Object.keys(orders).find(name => name === query.get("sort")) ?? "next") as keyof typeof orders
   const [rows, setRows] = useHere("rows", rowsAtOnce)
-  const words = filter.toLowerCase().split(/\s+/)
-  const all = answer.value?.records ?? [], failing = useFailing(all)
+  const failing = useFailing(all), isNarrowed = "key" in filters || "where" in filters
   const shown = useOrder(all.filter(t => matches(t, failing(t), words)), orders[by], by + filter)
   const selection = useSelection(shown.list), { chosen } = selection
   const paused = chosen.filter(resumable), active = chosen.some(t => t.active)
@@ -71,6 +72,7 @@ function ScheduleList() {
       {query.has("function") && <button type="button" onClick={() => setQuery({ function: "" })}>Of one function <span aria-hidden="true">✕</span></button>}
       {!chosen.length && <a class="text" href="/calendars">Calendars</a>}
       <Search label="Name, time, paused, failing…" />
+      {seesContents() && (query.has("key") || all.some(t => t.key)) && <Search label="Key, or customer/42/*" name="key" />}
       {chosen.length
         ? <>
           {active && <Action shortcut="p" act={() => askPause(chosen)}>Pause…</Action>}
@@ -82,6 +84,8 @@ function ScheduleList() {
         </>
         : <Action needs="trigger.create" main shortcut="n" act={() => go("/schedules?new=1")}>New schedule</Action>}
     </div>
+    {total !== undefined && <p class="soft">The list has the newest of {count(total, "schedule")}. To find the others, search by name{seesContents() && ", by key, or by data such as customer=42"}.</p>}
+    {isNarrowed && !words.length && !chosen.length && all.length > 0 && <ChangeMatching filters={filters} />}
     <div class="sheet">
       {shown.list.length
         ? <table class="schedules" {...shown.hold}>
@@ -91,7 +95,7 @@ function ScheduleList() {
           </tr></thead>
           {chunks.map((chunk, n) => <Rows key={n} triggers={chunk} selection={selection} failing={failing} />)}
         </table>
-        : <Empty answer={answer} what="schedules">{filter ? "No schedule matches this search." : <>There is no schedule yet. {may("trigger.create") && <a class="text" href="/schedules?new=1">Create the first one</a>}</>}</Empty>}
+        : <Empty answer={answer} what="schedules">{filter || isNarrowed ? "No schedule matches this search." : <>There is no schedule yet. {may("trigger.create") && <a class="text" href="/schedules?new=1">Create the first one</a>}</>}</Empty>}
     </div>
     {rows < shown.list.length && <p><button type="button" onClick={() => setRows(rows + rowsAtOnce)}>Show more</button> <span class="soft">{rows} of {count(shown.list.length, "schedule")}</span></p>}
     {may("audit.events") && <p><a class="text" href="/schedules?deleted=1">Deleted schedules</a></p>}
@@ -111,13 +115,13 @@ function Rows({ triggers, selection, failing }: { triggers: Trigger[]; selection
   Object.assign(known.current, answer.value?.recent)
   return <tbody>{triggers.map(t => <tr key={t.id} aria-selected={selection.has(t)}>
     <td>{may("trigger.pause") && <SelectBox of={selection} row={t} />}</td>
-    <td><a href={"/schedules/" + t.id} data-row>{t.name}</a>{failing(t) && <small class="bad whole"> ✕ failing</small>}</td>
+    <td><a href={"/schedules/" + t.id} data-row>{t.name}</a>{failing(t) && <small class="bad whole"> ✕ failing</small>}{t.key && <div><small>{t.key}</small></div>}</td>
     <td class="less"><RefLink to={t.function ?? t.automation} /></td>
     <td class={elsewhere(t) || !t.active ? "" : "less"}><Words trigger={t} /></td>
     <td class="less"><Strip runs={known.current[t.id] ?? []} /></td>
     <td><Next trigger={t} last={known.current[t.id]?.[0]} />{backfills(t) && <div><small>backfill: {t.backfill!.ended.toLocaleString("en")} of {count(t.backfill!.count, "run")}</small></div>}<LastWaits last={known.current[t.id]?.[0]} /></td>
     <td><Switch trigger={t} shortcut={keys ? "p" : undefined} /></td>
-    <td class="less"><Action needs="trigger.run" runsAs={t.running_user} label={`Run ${t.name} now`} shortcut={keys ? "r" : undefined} act={() => askRun([t])}>Run…</Action></td>
+    <td class="less"><Action needs="trigger.run" runsAs={t.running_user} label={`Run ${titleOf(t)} now`} shortcut={keys ? "r" : undefined} act={() => askRun([t])}>Run…</Action></td>
   </tr>)}</tbody>
 }
 

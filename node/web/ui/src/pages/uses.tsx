@@ -1,6 +1,6 @@
 // What uses a function or an automation: schedules, rules, automations, calling functions and queued items.
 import { useState } from "preact/hooks"
-import { afterStoring, ApiError, ask, askAll, type Automation, each, type Meta, type Page, type Rule, type Trigger } from "../api"
+import { afterStoring, ApiError, askAll, type Automation, type Meta, type Page, type Rule, type Trigger } from "../api"
 import { Options } from "../fields"
 import { useAnswer } from "../live"
 import { Action, addressOf, count, Dialog, Empty, Field, type Fields, Form, InputField, say, When } from "../parts"
@@ -87,14 +87,13 @@ const holds = (): Record<string, string> => ({ "": "Let them run when they are d
 function PauseAll({ f, rules, items, close }: { f: Meta; rules: boolean; items: number; close: () => void }) {
   const active = useAnswer<{ count: number }>("trigger.count", { function: f.id, active: true }, ["trigger"]).value?.count
   const send = async ({ reason, items: hold }: Fields) => {
-    const { records } = await askAll<Trigger>("trigger.list", { function: f.id, active: true })
-    await each(records, t => ask("trigger.pause", { id: t.id, reason }), left => say(`${count(left, "schedule")} to go…`))
+    const paused = await untilDone("trigger.pause_many", { function: f.id, reason }, answer => answer.changed!, "schedule")
     const of = { function: f.id, status: "Queued" }
     const holdItems = () => hold === "cancel"
       ? untilDone("item.cancel_many", { ...of, reason }, answer => answer.canceled!)
       : untilDone("item.update_many", { ...of, set: { by: hold } }, answer => answer.updated!)
     const done = hold ? await afterStoring("The schedules are paused", holdItems()) : 0
-    say(`${count(records.length, "schedule")} paused` + (done ? `, ${count(done, "item")} ${hold === "cancel" ? "canceled" : "moved"}` : ""))
+    say(`${count(paused, "schedule")} paused` + (done ? `, ${count(done, "item")} ${hold === "cancel" ? "canceled" : "moved"}` : ""))
     close()
   }
   return <Dialog title={`Pause all that use ${f.name}`} close={close}>
