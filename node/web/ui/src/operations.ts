@@ -78,6 +78,9 @@ export const reads: ReadonlySet<string> = new Set([
 
 /** The operations that change all records that their filters select. */
 export const bulkChanges: ReadonlySet<string> = new Set([
+  "trigger.pause_many",
+  "trigger.resume_many",
+  "trigger.delete_many",
   "item.update_many",
   "item.cancel_many",
   "run.cancel_many",

@@ -1762,6 +1762,8 @@ export interface Trace {
 export interface Trigger extends Meta {
   /** a description for people, at most 10,000 characters */
   description: string
+  /** your own identifier, at most 500 characters: no other schedule has it. It never changes */
+  key?: string
   /** the cron expression: five or six fields, a macro such as `@daily`, or `@every 90m` */
   cron_schedule: string
   /** the time zone of `cron_schedule`, such as `Europe/Berlin`; default: `UTC` */
