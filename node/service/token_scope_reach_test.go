@@ -141,17 +141,20 @@ func attemptsAtSchedules() map[string]map[string]string {
 			`{"id":"own","automation":"shop.flow"}`:    refused,
 			`{"id":"own",` + chain + `}`:               refused,
 		},
-		"trigger.run":      {`{"id":"$trigger"}`: refused, `{"id":"own",` + chain + `}`: refused},
-		"trigger.get":      one(""),
-		"trigger.list":     {`{"name":"pay"}`: `"records":[]`, `{"function":"pay"}`: `"records":[]`, `{}`: `"name":"own"`},
-		"trigger.count":    {`{}`: `"count":1`},
-		"trigger.delete":   one(""),
-		"trigger.pause":    one(""),
-		"trigger.resume":   one(""),
-		"trigger.preview":  one(""),
-		"trigger.ledger":   one(""),
-		"trigger.backfill": {`{"id":"$trigger","from":"1999-12-01","dry_run":true}`: refused, `{"id":"$trigger","cancel":true}`: refused},
-		"trigger.settle":   one(`,"time":"2000-01-01","reason":"r"`),
+		"trigger.run":         {`{"id":"$trigger"}`: refused, `{"id":"own",` + chain + `}`: refused},
+		"trigger.get":         one(""),
+		"trigger.list":        {`{"name":"pay"}`: `"records":[]`, `{"function":"pay"}`: `"records":[]`, `{}`: `"name":"own"`},
+		"trigger.count":       {`{}`: `"count":1`},
+		"trigger.delete":      one(""),
+		"trigger.pause":       one(""),
+		"trigger.resume":      one(""),
+		"trigger.pause_many":  {`{"name":"pay"}`: `"matched":0`},
+		"trigger.resume_many": {`{"name":"pay"}`: `"matched":0`},
+		"trigger.delete_many": {`{"name":"pay"}`: `"matched":0`},
+		"trigger.preview":     one(""),
+		"trigger.ledger":      one(""),
+		"trigger.backfill":    {`{"id":"$trigger","from":"1999-12-01","dry_run":true}`: refused, `{"id":"$trigger","cancel":true}`: refused},
+		"trigger.settle":      one(`,"time":"2000-01-01","reason":"r"`),
 	}
 }
 
@@ -223,6 +226,23 @@ func TestAScopedTokenManagesTheSchedulesAndSignalsOfItsFunctions(t *testing.T) {
 			{"run.signal", `{"id":"pay","name":"go","data":{"belfry_file":"$file"}}`, refused},
 			{"run.signal", `{"id":"pay","name":"go"}`, `"signals":["go"]`},
 			{"trigger.delete", `{"id":"pay"}`, `"deleted":true`},
+		}...)
+	})
+}
+
+func TestAScopedTokenDoesNotReachTheKeyOfAnotherFunction(t *testing.T) {
+	withScopes(t, func(p *payroll, ask holder) {
+		p.must("a", "trigger.create", "", `{"key":"c/pay","function":"pay","data":{"n":1},`+daily+`}`)
+
+		ask.play(t, [][3]string{
+			{"trigger.create", `{"key":"c/mail","function":"shop.mail","data":{"n":1},` + daily + `}`, `"active":true`},
+			{"trigger.create", `{"key":"c/pay","function":"pay","again":"keep",` + daily + `}`, refused},
+			{"trigger.create", `{"key":"c/pay","function":"shop.mail","again":"replace",` + daily + `}`, refused},
+			{"trigger.get", `{"key":"c/pay"}`, refused},
+			{"trigger.count", `{"where":{"n":1}}`, `"count":1`},
+			{"trigger.pause_many", `{"key":"c/*"}`, `{"matched":1,"changed":1}`},
+			{"trigger.resume_many", `{"key":"c/*"}`, `{"matched":1,"changed":1}`},
+			{"trigger.delete_many", `{"key":"c/*"}`, `{"matched":1,"changed":1}`},
 		}...)
 	})
 }
