@@ -35,6 +35,9 @@ COUNTS = {
 
 # These change all records that their filters select.
 BULK = {
+    "trigger.pause_many",
+    "trigger.resume_many",
+    "trigger.delete_many",
     "item.update_many",
     "item.cancel_many",
     "run.cancel_many",

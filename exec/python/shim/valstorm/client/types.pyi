@@ -477,6 +477,15 @@ class CanceledMany(TypedDict):
     left: NotRequired[int]
     """how many unfinished runs match the filter of item.cancel_many and continue, as they are Processing or have no item"""
 
+class ChangedTriggers(TypedDict):
+    """ChangedTriggers is the response of a bulk change of schedules. If some are left and there is no error, send the request again with the same request id."""
+    matched: int
+    """how many schedules the filters selected"""
+    changed: int
+    """how many of them were paused, resumed or deleted"""
+    error: NotRequired[Error]
+    """says why Belfry has refused the first schedule that it could not change"""
+
 class ClusterSettings(TypedDict):
     """ClusterSettings is the response of cluster.settings. It describes a member whose settings most members share."""
     node: str
@@ -3759,7 +3768,7 @@ class Trigger(TypedDict):
     id: str
     """the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits"""
     name: str
-    """a name of at most 200 characters; it need not be unique"""
+    """a name of at most 200 characters; it need not be unique. Default with a `key`: the name of the function"""
     created_date: str
     """when the record was created"""
     modified_date: str
@@ -3774,6 +3783,8 @@ class Trigger(TypedDict):
     """the sequence of the commit with the record's last event"""
     description: str
     """a description for people, at most 10,000 characters"""
+    key: NotRequired[str]
+    """your own identifier, at most 500 characters: no other schedule has it. It never changes"""
     cron_schedule: str
     """the cron expression: five or six fields, a macro such as `@daily`, or `@every 90m`"""
     time_zone: NotRequired[str]
@@ -3849,8 +3860,8 @@ class TriggerCreateRequest(TypedDict):
     """The request of `trigger.create`."""
     id: NotRequired[_String | None]
     """the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits"""
-    name: _String
-    """a name of at most 200 characters; it need not be unique"""
+    name: NotRequired[_String | None]
+    """a name of at most 200 characters; it need not be unique. Default with a `key`: the name of the function"""
     description: NotRequired[_String | None]
     """a description for people, at most 10,000 characters"""
     cron_schedule: _String
@@ -3893,6 +3904,10 @@ class TriggerCreateRequest(TypedDict):
     """a calendar of closed days, which are local in `time_zone`"""
     on_closed: NotRequired[Literal["skip", "next", "previous", ""] | _String | None]
     """whether a due time on a closed day is skipped, or moves to the next or the previous open day; default with a calendar: `skip`"""
+    key: NotRequired[_String | None]
+    """your own identifier, at most 500 characters: no other schedule has it. It never changes"""
+    again: NotRequired[_String | None]
+    """what a create does if a schedule has its `key`: refuse it, keep the old one, or replace its fields"""
     dry_run: NotRequired[bool | None]
     """checks the request and stores nothing. The response is the record as it would be"""
     assume: NotRequired[Sequence[_String] | None]
@@ -3917,12 +3932,12 @@ class TriggerPage(TypedDict):
 
 class TriggerUpdateRequest(TypedDict):
     """The request of `trigger.update`."""
-    id: _String
+    id: NotRequired[_String]
     """the id or the name of the schedule"""
     if_revision: NotRequired[int | None]
     """the request is a `conflict` if the record has changed since this revision"""
     name: NotRequired[_String]
-    """a name of at most 200 characters; it need not be unique"""
+    """a name of at most 200 characters; it need not be unique. Default with a `key`: the name of the function"""
     description: NotRequired[_String | None]
     """a description for people, at most 10,000 characters"""
     cron_schedule: NotRequired[_String]
@@ -3965,6 +3980,8 @@ class TriggerUpdateRequest(TypedDict):
     """a calendar of closed days, which are local in `time_zone`"""
     on_closed: NotRequired[Literal["skip", "next", "previous", ""] | _String | None]
     """whether a due time on a closed day is skipped, or moves to the next or the previous open day; default with a calendar: `skip`"""
+    key: NotRequired[_String]
+    """your own identifier, at most 500 characters: no other schedule has it. It never changes"""
     dry_run: NotRequired[bool | None]
     """checks the request and stores nothing. The response is the record as it would be"""
     assume: NotRequired[Sequence[_String] | None]
