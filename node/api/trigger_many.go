@@ -25,11 +25,11 @@ type DeleteTriggers struct {
 	DryRun bool `json:"dry_run,omitzero"`
 }
 
-// ChangedTriggers is the response of a bulk change of schedules. If some are left and there is no error, send the request
+// ChangedTriggers is the response of a bulk change of schedules. If some are left and there is no refusal, send the request
 // again with the same request id.
 type ChangedTriggers struct {
 	Matched int `json:"matched"` // how many schedules the filters selected
 	Changed int `json:"changed"` // how many of them were paused, resumed or deleted
-	// Error says why Belfry has refused the first schedule that it could not change.
-	Error *Error `json:"error,omitzero"`
+	// Refusal says why Belfry has refused the first schedule that it could not change.
+	Refusal *Error `json:"refusal,omitzero"`
 }

@@ -74,11 +74,11 @@ func (c Create) read(request Body) (Create, error) {
 	if entity == eventlog.EntityTrigger {
 		return c.readTrigger(request)
 	}
-	return c.read(request)
+	return c.readFields(request)
 }
 
-// read fills and checks the draft.
-func (c Create) read(request Body) (_ Create, err error) {
+// readFields fills and checks the draft.
+func (c Create) readFields(request Body) (_ Create, err error) {
 	by, entity := c.By, c.Entity
 	request = by.Zones.boundsInUTC(entity, request, "")
 	rest := takeFiles(c.record, request)

@@ -19,7 +19,7 @@ type triggerSave struct {
 
 // readTrigger reads the request for a trigger. A key gives the id, so the state needs no index of keys.
 func (c Create) readTrigger(request Body) (Create, error) {
-	key, _ := request.Text("key") // read refuses other types
+	key, _ := request.Text("key") // readFields refuses other types
 	again, isText := request.Text("again")
 	if !isText {
 		return c, api.Errorf(api.Invalid, "again", `again is no string: use "refuse", "keep" or "replace"`)
@@ -31,7 +31,7 @@ func (c Create) readTrigger(request Body) (Create, error) {
 	active := string(request.fields["active"])
 	c.save = triggerSave{key: key, again: eventlog.Again(again), setsActive: active == "true" || active == "false"}
 
-	c, err := c.read(request)
+	c, err := c.readFields(request)
 	if err = cmp.Or(err, c.save.check()); err != nil || key == "" {
 		return c, err
 	}

@@ -112,6 +112,7 @@ func requestsForPay() map[string][]string {
 
 		"trigger.create": {`{"name":"n","cron_schedule":"0 9 * * *","function":"payroll"}`},
 		"trigger.pause":  {`{"id":"$trigger"}`}, "trigger.resume": {`{"id":"$trigger"}`}, "trigger.run": {`{"id":"$trigger"}`},
+		"trigger.pause_many": {`{"active":true}`}, "trigger.resume_many": {`{"active":false}`}, "trigger.delete_many": {`{"active":true}`},
 		"trigger.preview": {`{"id":"$trigger"}`}, "trigger.ledger": {`{"id":"$trigger"}`},
 		"trigger.backfill": {`{"id":"$trigger",` + day + `}`, `{"id":"$trigger","dry_run":true,` + day + `}`},
 		"trigger.settle":   {`{"id":"$trigger","time":"1999-12-30T09:00:00Z","reason":"r"}`},

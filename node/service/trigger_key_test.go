@@ -109,7 +109,7 @@ func TestTheSchedulesOfACustomerAreChangedTogether(t *testing.T) {
 			trigger.count {} => {"count":4}`,
 		"a refusal is named": customers + `bob:trigger.delete_many {"key":"c/4/*"} => forbidden
 			bob:trigger.create {"key":"c/4/c","function":"hello","cron_schedule":"@daily"}
-			bob:trigger.delete_many {"key":"c/4/*"} => {"matched":3,"changed":1,"error":{"code":"forbidden","message":"sts_…"}}`,
+			bob:trigger.delete_many {"key":"c/4/*"} => {"matched":3,"changed":1,"refusal":{"code":"forbidden","message":"sts_…"}}`,
 		"a filter is needed": customers + `trigger.delete_many {} => invalid
 			trigger.pause_many {"reason":"r"} => invalid
 			trigger.delete_many {"key":"*","limit":1} => invalid limit`,

@@ -60,12 +60,12 @@ func (h *triggers) changeMany(ctx context.Context, r *request, dryRun bool, c *t
 
 		// After a conflict, the next request selects again.
 		if b.refusal != nil && !api.Is(b.refusal, api.Conflict) {
-			response.Error = refusalOfSchedule(b.refused, b.refusal)
+			response.Refusal = refusalOfSchedule(b.refused, b.refusal)
 		}
 		return response.Changed < response.Matched, err
 	})
-	if err == nil && response.Changed == 0 && response.Error != nil {
-		return response, response.Error
+	if err == nil && response.Changed == 0 && response.Refusal != nil {
+		return response, response.Refusal
 	}
 	return response, err
 }

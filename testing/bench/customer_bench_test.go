@@ -102,8 +102,8 @@ func deleteSchedules(b *testing.B, c *client.Client) time.Duration {
 	ctx := client.WithRequestID(b.Context(), fmt.Sprint("delete-", began.UnixNano()))
 	for {
 		done, err := c.DeleteTriggers(ctx, api.DeleteTriggers{TriggerList: api.TriggerList{Key: "customer/*"}})
-		if err != nil || done.Error != nil {
-			b.Fatal(err, done.Error)
+		if err != nil || done.Refusal != nil {
+			b.Fatal(err, done.Refusal)
 		}
 		if done.Changed == done.Matched {
 			return time.Since(began)

@@ -54,7 +54,7 @@ type bulkResponse struct {
 	Updated       int           `json:"updated"`
 	Retried       int           `json:"retried"`
 	Changed       int           `json:"changed"`
-	Error         *api.Error    `json:"error"` // of the first schedule that was refused
+	Refusal       *api.Error    `json:"refusal"` // of the first schedule that was refused
 	Repeated      int           `json:"repeated"`
 	Deleted       int           `json:"deleted"`
 	Settled       int           `json:"settled"`
@@ -140,8 +140,8 @@ func (o *BulkOptions) Run(ctx context.Context, s *cmdkit.Session, b BulkChange) 
 
 	sum, err := changeAll(ctx, s, b, counted)
 	switch {
-	case err == nil && sum.Error != nil:
-		return fmt.Errorf("%d of %s were %s, and Belfry has refused %s", sum.changed(), b.count(sum.Matched), b.Done, sum.Error.Message)
+	case err == nil && sum.Refusal != nil:
+		return fmt.Errorf("%d of %s were %s, and Belfry has refused %s", sum.changed(), b.count(sum.Matched), b.Done, sum.Refusal.Message)
 	case err != nil && sum.changed() > 0:
 		return fmt.Errorf("%d of %s were %s, then: %w", sum.changed(), b.count(sum.Matched), b.Done, err)
 	case err != nil:

@@ -108,6 +108,9 @@ export const inProject: ReadonlySet<string> = new Set([
   "trigger.delete",
   "trigger.pause",
   "trigger.resume",
+  "trigger.pause_many",
+  "trigger.resume_many",
+  "trigger.delete_many",
   "trigger.run",
   "trigger.preview",
   "trigger.ledger",
@@ -174,5 +177,6 @@ export const inProject: ReadonlySet<string> = new Set([
   "run.skip",
   "run.retry",
   "run.retry_many",
+  "audit.events",
   "cluster.reload",
 ])

@@ -392,7 +392,7 @@ class FunctionOperations:
 class TriggerOperations:
     def create(
         self, id: _String | None = ..., *,
-        name: _String,
+        name: _String | None = ...,
         description: _String | None = ...,
         cron_schedule: _String,
         time_zone: _String | None = ...,
@@ -414,6 +414,8 @@ class TriggerOperations:
         timeout: _Duration | None = ...,
         calendar: _String | RefByID | _Object | None = ...,
         on_closed: Literal["skip", "next", "previous", ""] | _String | None = ...,
+        key: _String | None = ...,
+        again: _String | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
@@ -424,7 +426,7 @@ class TriggerOperations:
 
         Args:
             id: the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits
-            name: a name of at most 200 characters; it need not be unique
+            name: a name of at most 200 characters; it need not be unique. Default with a `key`: the name of the function
             description: a description for people, at most 10,000 characters
             cron_schedule: the cron expression: five or six fields, a macro such as `@daily`, or `@every 90m`
             time_zone: the time zone of `cron_schedule`, such as `Europe/Berlin`; default: `UTC`
@@ -446,6 +448,8 @@ class TriggerOperations:
             timeout: how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application
             calendar: a calendar of closed days, which are local in `time_zone`
             on_closed: whether a due time on a closed day is skipped, or moves to the next or the previous open day; default with a calendar: `skip`
+            key: your own identifier, at most 500 characters: no other schedule has it. It never changes
+            again: what a create does if a schedule has its `key`: refuse it, keep the old one, or replace its fields
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
@@ -454,6 +458,7 @@ class TriggerOperations:
     def get(
         self, id: _String = ..., *,
         name: _String = ...,
+        key: _String = ...,
         strong: bool | None = ...,
         project: _String = ...,
         request_id: str | None = ...,
@@ -463,6 +468,7 @@ class TriggerOperations:
         Args:
             id: the id or the name of the schedule
             name: the whole name, in place of `id`
+            key: in place of `id`: selects the schedule with this key, or the unfinished item or run, or else the newest
             strong: makes the read linearizable, even during a network partition
             project: limits the request to this project
         """
@@ -475,6 +481,8 @@ class TriggerOperations:
         function: _String | RefByID | _Object | None = ...,
         name: _String | None = ...,
         time_zone: _String | None = ...,
+        key: _String | None = ...,
+        where: _Object | None = ...,
         project: _String = ...,
         request_id: str | None = ...,
     ) -> TriggerPage:
@@ -488,6 +496,8 @@ class TriggerOperations:
             function: selects the schedules of this function or automation
             name: a part of the name, in upper or lower case
             time_zone: selects the schedules in this time zone, such as Europe/Berlin or UTC
+            key: selects by key; with * at its end, by the beginning of the key
+            where: selects by values in the data, such as {"customer.id": 5}
             project: limits the request to this project
         """
     def count(
@@ -499,6 +509,8 @@ class TriggerOperations:
         function: _String | RefByID | _Object | None = ...,
         name: _String | None = ...,
         time_zone: _String | None = ...,
+        key: _String | None = ...,
+        where: _Object | None = ...,
         project: _String = ...,
         request_id: str | None = ...,
     ) -> Counted:
@@ -512,10 +524,12 @@ class TriggerOperations:
             function: selects the schedules of this function or automation
             name: a part of the name, in upper or lower case
             time_zone: selects the schedules in this time zone, such as Europe/Berlin or UTC
+            key: selects by key; with * at its end, by the beginning of the key
+            where: selects by values in the data, such as {"customer.id": 5}
             project: limits the request to this project
         """
     def update(
-        self, id: _String, *,
+        self, id: _String = ..., *,
         if_revision: int | None = ...,
         name: _String = ...,
         description: _String | None = ...,
@@ -539,6 +553,7 @@ class TriggerOperations:
         timeout: _Duration | None = ...,
         calendar: _String | RefByID | _Object | None = ...,
         on_closed: Literal["skip", "next", "previous", ""] | _String | None = ...,
+        key: _String = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
@@ -553,7 +568,7 @@ class TriggerOperations:
         Args:
             id: the id or the name of the schedule
             if_revision: the request is a `conflict` if the record has changed since this revision
-            name: a name of at most 200 characters; it need not be unique
+            name: a name of at most 200 characters; it need not be unique. Default with a `key`: the name of the function
             description: a description for people, at most 10,000 characters
             cron_schedule: the cron expression: five or six fields, a macro such as `@daily`, or `@every 90m`
             time_zone: the time zone of `cron_schedule`, such as `Europe/Berlin`; default: `UTC`
@@ -575,6 +590,7 @@ class TriggerOperations:
             timeout: how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application
             calendar: a calendar of closed days, which are local in `time_zone`
             on_closed: whether a due time on a closed day is skipped, or moves to the next or the previous open day; default with a calendar: `skip`
+            key: your own identifier, at most 500 characters: no other schedule has it. It never changes
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
@@ -584,10 +600,11 @@ class TriggerOperations:
             project: limits the request to this project
         """
     def delete(
-        self, id: _String, *,
+        self, id: _String = ..., *,
         if_revision: int | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
+        key: _String = ...,
         project: _String = ...,
         request_id: str | None = ...,
     ) -> Deleted:
@@ -598,13 +615,15 @@ class TriggerOperations:
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: ids of functions, automations and calendars that a dry run treats as existing
+            key: in place of `id`
             project: limits the request to this project
         """
     def pause(
-        self, id: _String, *,
+        self, id: _String = ..., *,
         if_revision: int | None = ...,
         reason: _String | None = ...,
         until: _String | None = ...,
+        key: _String = ...,
         project: _String = ...,
         request_id: str | None = ...,
     ) -> Trigger:
@@ -615,12 +634,14 @@ class TriggerOperations:
             if_revision: the request is a `conflict` if the record has changed since this revision
             reason: the reason, for people
             until: when Belfry resumes a paused schedule. Without an offset it is local to the schedule
+            key: in place of `id`
             project: limits the request to this project
         """
     def resume(
-        self, id: _String, *,
+        self, id: _String = ..., *,
         if_revision: int | None = ...,
         reason: _String | None = ...,
+        key: _String = ...,
         project: _String = ...,
         request_id: str | None = ...,
     ) -> Trigger:
@@ -630,10 +651,90 @@ class TriggerOperations:
             id: the id or the name of the schedule
             if_revision: the request is a `conflict` if the record has changed since this revision
             reason: the reason, for people
+            key: in place of `id`
+            project: limits the request to this project
+        """
+    def pause_many(
+        self, *,
+        strong: bool | None = ...,
+        active: bool | None = ...,
+        function: _String | RefByID | _Object | None = ...,
+        name: _String | None = ...,
+        time_zone: _String | None = ...,
+        key: _String | None = ...,
+        reason: _String | None = ...,
+        until: _String | None = ...,
+        dry_run: bool | None = ...,
+        project: _String = ...,
+        request_id: str | None = ...,
+    ) -> ChangedTriggers:
+        """Pauses all active schedules that match the filters.
+
+        Args:
+            strong: makes the read linearizable, even during a network partition
+            active: selects the active or the paused schedules
+            function: selects the schedules of this function or automation
+            name: a part of the name, in upper or lower case
+            time_zone: selects the schedules in this time zone, such as Europe/Berlin or UTC
+            key: selects by key; with * at its end, by the beginning of the key
+            reason: the reason, for people
+            until: when Belfry resumes them. Without an offset it is local to each schedule
+            dry_run: stores nothing, and shows what the request would do
+            project: limits the request to this project
+        """
+    def resume_many(
+        self, *,
+        strong: bool | None = ...,
+        active: bool | None = ...,
+        function: _String | RefByID | _Object | None = ...,
+        name: _String | None = ...,
+        time_zone: _String | None = ...,
+        key: _String | None = ...,
+        reason: _String | None = ...,
+        dry_run: bool | None = ...,
+        project: _String = ...,
+        request_id: str | None = ...,
+    ) -> ChangedTriggers:
+        """Resumes all paused schedules that match the filters.
+
+        Args:
+            strong: makes the read linearizable, even during a network partition
+            active: selects the active or the paused schedules
+            function: selects the schedules of this function or automation
+            name: a part of the name, in upper or lower case
+            time_zone: selects the schedules in this time zone, such as Europe/Berlin or UTC
+            key: selects by key; with * at its end, by the beginning of the key
+            reason: the reason, for people
+            dry_run: stores nothing, and shows what the request would do
+            project: limits the request to this project
+        """
+    def delete_many(
+        self, *,
+        strong: bool | None = ...,
+        active: bool | None = ...,
+        function: _String | RefByID | _Object | None = ...,
+        name: _String | None = ...,
+        time_zone: _String | None = ...,
+        key: _String | None = ...,
+        dry_run: bool | None = ...,
+        project: _String = ...,
+        request_id: str | None = ...,
+    ) -> ChangedTriggers:
+        """Deletes all schedules that match the filters, and cancels their queued runs.
+
+        Args:
+            strong: makes the read linearizable, even during a network partition
+            active: selects the active or the paused schedules
+            function: selects the schedules of this function or automation
+            name: a part of the name, in upper or lower case
+            time_zone: selects the schedules in this time zone, such as Europe/Berlin or UTC
+            key: selects by key; with * at its end, by the beginning of the key
+            dry_run: stores nothing, and shows what the request would do
             project: limits the request to this project
         """
     def run(
-        self, id: _String, *,
+        self, id: _String = ..., *,
+        key: _String = ...,
         data: _Object | None = ...,
         wait: _String | None = ...,
         overlap: Literal["skip", "allow", "queue"] | _String | None = ...,
@@ -644,6 +745,7 @@ class TriggerOperations:
 
         Args:
             id: the id or the name of the schedule
+            key: in place of `id`
             data: replaces the schedule's data for this run
             wait: how long the response may wait, such as `30s`
             overlap: replaces the schedule's overlap for this run. With "skip" the request is refused while another run of the schedule has not ended
@@ -651,6 +753,7 @@ class TriggerOperations:
         """
     def preview(
         self, id: _String = ..., *,
+        key: _String = ...,
         cron_schedule: _String | None = ...,
         time_zone: _String | None = ...,
         calendar: _String | RefByID | _Object | None = ...,
@@ -665,6 +768,7 @@ class TriggerOperations:
 
         Args:
             id: the id or the name of the schedule
+            key: in place of `id`
             cron_schedule: a cron expression, in place of `id`
             time_zone: the time zone; default: UTC, or that of the schedule
             calendar: the calendar; default: none, or that of the schedule
@@ -675,7 +779,8 @@ class TriggerOperations:
             project: limits the request to this project
         """
     def ledger(
-        self, id: _String, *,
+        self, id: _String = ..., *,
+        key: _String = ...,
         from_: _String | None = ...,
         to: _String | None = ...,
         limit: int | None = ...,
@@ -688,6 +793,7 @@ class TriggerOperations:
 
         Args:
             id: the id or the name of the schedule
+            key: in place of `id`
             from_: the first time or day, inclusive; default: the first day of the month of `to`
             to: the last time or day, inclusive; default: now
             limit: the most entries in a page: 100 by default, at most 1,000
@@ -696,7 +802,8 @@ class TriggerOperations:
             project: limits the request to this project
         """
     def backfill(
-        self, id: _String, *,
+        self, id: _String = ..., *,
+        key: _String = ...,
         from_: _String | None = ...,
         to: _String | None = ...,
         dry_run: bool | None = ...,
@@ -713,6 +820,7 @@ class TriggerOperations:
 
         Args:
             id: the id or the name of the schedule
+            key: in place of `id`
             from_: the first time or day, inclusive
             to: the last time or day, inclusive; default: now
             dry_run: counts the due times, and starts nothing
@@ -725,7 +833,8 @@ class TriggerOperations:
             project: limits the request to this project
         """
     def settle(
-        self, id: _String, *,
+        self, id: _String = ..., *,
+        key: _String = ...,
         time: _String,
         run: _String | None = ...,
         reason: _String | None = ...,
@@ -737,6 +846,7 @@ class TriggerOperations:
 
         Args:
             id: the id or the name of the schedule
+            key: in place of `id`
             time: the time of a row of trigger.ledger, or a day with one row; local to the schedule without an offset
             run: the id of a completed run that has done the work, such as a manual one
             reason: why the due time needs no run; optional beside `run`
@@ -857,7 +967,7 @@ class ItemOperations:
         Args:
             id: the id or the name of the item
             name: the whole name, in place of `id`
-            key: in place of `id`: selects the unfinished item or run with this key, or else the newest
+            key: in place of `id`: selects the schedule with this key, or the unfinished item or run, or else the newest
             strong: makes the read linearizable, even during a network partition
             wait: how long the response may wait, such as `30s`
             decrypt: asks for the true data and result of a task. Only the user who has created the item gets them
@@ -2378,7 +2488,7 @@ class RunOperations:
         Args:
             id: the id or the name of the run
             name: the whole name, in place of `id`
-            key: in place of `id`: selects the unfinished item or run with this key, or else the newest
+            key: in place of `id`: selects the schedule with this key, or the unfinished item or run, or else the newest
             strong: makes the read linearizable, even during a network partition
             wait: how long the response may wait, such as `30s`
             project: limits the request to this project
@@ -2836,7 +2946,7 @@ class RunOperations:
         Args:
             id: the id or the name of the run
             name: the whole name, in place of `id`
-            key: in place of `id`: selects the unfinished item or run with this key, or else the newest
+            key: in place of `id`: selects the schedule with this key, or the unfinished item or run, or else the newest
             strong: makes the read linearizable, even during a network partition
             project: limits the request to this project
         """
@@ -3200,6 +3310,7 @@ class AuditOperations:
         limit: int | None = ...,
         strong: bool | None = ...,
         wait: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> AuditPage:
         """Returns a page of events in the order of the log; its cursor is the field after.
@@ -3221,6 +3332,7 @@ class AuditOperations:
             limit: the most entries in a page: 100 by default, at most 1,000
             strong: makes the read linearizable, even during a network partition
             wait: how long to wait for an event that matches, such as 30s. With it, the field next of the response is never empty
+            project: limits the request to this project
         """
     def records(
         self, *,
@@ -3480,6 +3592,8 @@ class Entities:
         function: _String | RefByID | _Object | None = ...,
         name: _String | None = ...,
         time_zone: _String | None = ...,
+        key: _String | None = ...,
+        where: _Object | None = ...,
         project: _String = ...,
         request_id: str | None = ...,
     ) -> Iterator[Trigger]:
@@ -3487,7 +3601,8 @@ class Entities:
     @overload
     def each(  # type: ignore
         self, verb: Literal["trigger.ledger"], /, *,
-        id: _String,
+        id: _String = ...,
+        key: _String = ...,
         from_: _String | None = ...,
         to: _String | None = ...,
         limit: int | None = ...,
@@ -3730,6 +3845,7 @@ class Entities:
         limit: int | None = ...,
         strong: bool | None = ...,
         wait: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> Iterator[Event]:
         """Yields the records of all pages of audit.events."""
@@ -4150,7 +4266,7 @@ class AsyncFunctionOperations:
 class AsyncTriggerOperations:
     async def create(
         self, id: _String | None = ..., *,
-        name: _String,
+        name: _String | None = ...,
         description: _String | None = ...,
         cron_schedule: _String,
         time_zone: _String | None = ...,
@@ -4172,6 +4288,8 @@ class AsyncTriggerOperations:
         timeout: _Duration | None = ...,
         calendar: _String | RefByID | _Object | None = ...,
         on_closed: Literal["skip", "next", "previous", ""] | _String | None = ...,
+        key: _String | None = ...,
+        again: _String | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
@@ -4182,7 +4300,7 @@ class AsyncTriggerOperations:
 
         Args:
             id: the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits
-            name: a name of at most 200 characters; it need not be unique
+            name: a name of at most 200 characters; it need not be unique. Default with a `key`: the name of the function
             description: a description for people, at most 10,000 characters
             cron_schedule: the cron expression: five or six fields, a macro such as `@daily`, or `@every 90m`
             time_zone: the time zone of `cron_schedule`, such as `Europe/Berlin`; default: `UTC`
@@ -4204,6 +4322,8 @@ class AsyncTriggerOperations:
             timeout: how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application
             calendar: a calendar of closed days, which are local in `time_zone`
             on_closed: whether a due time on a closed day is skipped, or moves to the next or the previous open day; default with a calendar: `skip`
+            key: your own identifier, at most 500 characters: no other schedule has it. It never changes
+            again: what a create does if a schedule has its `key`: refuse it, keep the old one, or replace its fields
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
@@ -4212,6 +4332,7 @@ class AsyncTriggerOperations:
     async def get(
         self, id: _String = ..., *,
         name: _String = ...,
+        key: _String = ...,
         strong: bool | None = ...,
         project: _String = ...,
         request_id: str | None = ...,
@@ -4221,6 +4342,7 @@ class AsyncTriggerOperations:
         Args:
             id: the id or the name of the schedule
             name: the whole name, in place of `id`
+            key: in place of `id`: selects the schedule with this key, or the unfinished item or run, or else the newest
             strong: makes the read linearizable, even during a network partition
             project: limits the request to this project
         """
@@ -4233,6 +4355,8 @@ class AsyncTriggerOperations:
         function: _String | RefByID | _Object | None = ...,
         name: _String | None = ...,
         time_zone: _String | None = ...,
+        key: _String | None = ...,
+        where: _Object | None = ...,
         project: _String = ...,
         request_id: str | None = ...,
     ) -> TriggerPage:
@@ -4246,6 +4370,8 @@ class AsyncTriggerOperations:
             function: selects the schedules of this function or automation
             name: a part of the name, in upper or lower case
             time_zone: selects the schedules in this time zone, such as Europe/Berlin or UTC
+            key: selects by key; with * at its end, by the beginning of the key
+            where: selects by values in the data, such as {"customer.id": 5}
             project: limits the request to this project
         """
     async def count(
@@ -4257,6 +4383,8 @@ class AsyncTriggerOperations:
         function: _String | RefByID | _Object | None = ...,
         name: _String | None = ...,
         time_zone: _String | None = ...,
+        key: _String | None = ...,
+        where: _Object | None = ...,
         project: _String = ...,
         request_id: str | None = ...,
     ) -> Counted:
@@ -4270,10 +4398,12 @@ class AsyncTriggerOperations:
             function: selects the schedules of this function or automation
             name: a part of the name, in upper or lower case
             time_zone: selects the schedules in this time zone, such as Europe/Berlin or UTC
+            key: selects by key; with * at its end, by the beginning of the key
+            where: selects by values in the data, such as {"customer.id": 5}
             project: limits the request to this project
         """
     async def update(
-        self, id: _String, *,
+        self, id: _String = ..., *,
         if_revision: int | None = ...,
         name: _String = ...,
         description: _String | None = ...,
@@ -4297,6 +4427,7 @@ class AsyncTriggerOperations:
         timeout: _Duration | None = ...,
         calendar: _String | RefByID | _Object | None = ...,
         on_closed: Literal["skip", "next", "previous", ""] | _String | None = ...,
+        key: _String = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
@@ -4311,7 +4442,7 @@ class AsyncTriggerOperations:
         Args:
             id: the id or the name of the schedule
             if_revision: the request is a `conflict` if the record has changed since this revision
-            name: a name of at most 200 characters; it need not be unique
+            name: a name of at most 200 characters; it need not be unique. Default with a `key`: the name of the function
             description: a description for people, at most 10,000 characters
             cron_schedule: the cron expression: five or six fields, a macro such as `@daily`, or `@every 90m`
             time_zone: the time zone of `cron_schedule`, such as `Europe/Berlin`; default: `UTC`
@@ -4333,6 +4464,7 @@ class AsyncTriggerOperations:
             timeout: how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application
             calendar: a calendar of closed days, which are local in `time_zone`
             on_closed: whether a due time on a closed day is skipped, or moves to the next or the previous open day; default with a calendar: `skip`
+            key: your own identifier, at most 500 characters: no other schedule has it. It never changes
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
@@ -4342,10 +4474,11 @@ class AsyncTriggerOperations:
             project: limits the request to this project
         """
     async def delete(
-        self, id: _String, *,
+        self, id: _String = ..., *,
         if_revision: int | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
+        key: _String = ...,
         project: _String = ...,
         request_id: str | None = ...,
     ) -> Deleted:
@@ -4356,13 +4489,15 @@ class AsyncTriggerOperations:
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: ids of functions, automations and calendars that a dry run treats as existing
+            key: in place of `id`
             project: limits the request to this project
         """
     async def pause(
-        self, id: _String, *,
+        self, id: _String = ..., *,
         if_revision: int | None = ...,
         reason: _String | None = ...,
         until: _String | None = ...,
+        key: _String = ...,
         project: _String = ...,
         request_id: str | None = ...,
     ) -> Trigger:
@@ -4373,12 +4508,14 @@ class AsyncTriggerOperations:
             if_revision: the request is a `conflict` if the record has changed since this revision
             reason: the reason, for people
             until: when Belfry resumes a paused schedule. Without an offset it is local to the schedule
+            key: in place of `id`
             project: limits the request to this project
         """
     async def resume(
-        self, id: _String, *,
+        self, id: _String = ..., *,
         if_revision: int | None = ...,
         reason: _String | None = ...,
+        key: _String = ...,
         project: _String = ...,
         request_id: str | None = ...,
     ) -> Trigger:
@@ -4388,10 +4525,90 @@ class AsyncTriggerOperations:
             id: the id or the name of the schedule
             if_revision: the request is a `conflict` if the record has changed since this revision
             reason: the reason, for people
+            key: in place of `id`
+            project: limits the request to this project
+        """
+    async def pause_many(
+        self, *,
+        strong: bool | None = ...,
+        active: bool | None = ...,
+        function: _String | RefByID | _Object | None = ...,
+        name: _String | None = ...,
+        time_zone: _String | None = ...,
+        key: _String | None = ...,
+        reason: _String | None = ...,
+        until: _String | None = ...,
+        dry_run: bool | None = ...,
+        project: _String = ...,
+        request_id: str | None = ...,
+    ) -> ChangedTriggers:
+        """Pauses all active schedules that match the filters.
+
+        Args:
+            strong: makes the read linearizable, even during a network partition
+            active: selects the active or the paused schedules
+            function: selects the schedules of this function or automation
+            name: a part of the name, in upper or lower case
+            time_zone: selects the schedules in this time zone, such as Europe/Berlin or UTC
+            key: selects by key; with * at its end, by the beginning of the key
+            reason: the reason, for people
+            until: when Belfry resumes them. Without an offset it is local to each schedule
+            dry_run: stores nothing, and shows what the request would do
+            project: limits the request to this project
+        """
+    async def resume_many(
+        self, *,
+        strong: bool | None = ...,
+        active: bool | None = ...,
+        function: _String | RefByID | _Object | None = ...,
+        name: _String | None = ...,
+        time_zone: _String | None = ...,
+        key: _String | None = ...,
+        reason: _String | None = ...,
+        dry_run: bool | None = ...,
+        project: _String = ...,
+        request_id: str | None = ...,
+    ) -> ChangedTriggers:
+        """Resumes all paused schedules that match the filters.
+
+        Args:
+            strong: makes the read linearizable, even during a network partition
+            active: selects the active or the paused schedules
+            function: selects the schedules of this function or automation
+            name: a part of the name, in upper or lower case
+            time_zone: selects the schedules in this time zone, such as Europe/Berlin or UTC
+            key: selects by key; with * at its end, by the beginning of the key
+            reason: the reason, for people
+            dry_run: stores nothing, and shows what the request would do
+            project: limits the request to this project
+        """
+    async def delete_many(
+        self, *,
+        strong: bool | None = ...,
+        active: bool | None = ...,
+        function: _String | RefByID | _Object | None = ...,
+        name: _String | None = ...,
+        time_zone: _String | None = ...,
+        key: _String | None = ...,
+        dry_run: bool | None = ...,
+        project: _String = ...,
+        request_id: str | None = ...,
+    ) -> ChangedTriggers:
+        """Deletes all schedules that match the filters, and cancels their queued runs.
+
+        Args:
+            strong: makes the read linearizable, even during a network partition
+            active: selects the active or the paused schedules
+            function: selects the schedules of this function or automation
+            name: a part of the name, in upper or lower case
+            time_zone: selects the schedules in this time zone, such as Europe/Berlin or UTC
+            key: selects by key; with * at its end, by the beginning of the key
+            dry_run: stores nothing, and shows what the request would do
             project: limits the request to this project
         """
     async def run(
-        self, id: _String, *,
+        self, id: _String = ..., *,
+        key: _String = ...,
         data: _Object | None = ...,
         wait: _String | None = ...,
         overlap: Literal["skip", "allow", "queue"] | _String | None = ...,
@@ -4402,6 +4619,7 @@ class AsyncTriggerOperations:
 
         Args:
             id: the id or the name of the schedule
+            key: in place of `id`
             data: replaces the schedule's data for this run
             wait: how long the response may wait, such as `30s`
             overlap: replaces the schedule's overlap for this run. With "skip" the request is refused while another run of the schedule has not ended
@@ -4409,6 +4627,7 @@ class AsyncTriggerOperations:
         """
     async def preview(
         self, id: _String = ..., *,
+        key: _String = ...,
         cron_schedule: _String | None = ...,
         time_zone: _String | None = ...,
         calendar: _String | RefByID | _Object | None = ...,
@@ -4423,6 +4642,7 @@ class AsyncTriggerOperations:
 
         Args:
             id: the id or the name of the schedule
+            key: in place of `id`
             cron_schedule: a cron expression, in place of `id`
             time_zone: the time zone; default: UTC, or that of the schedule
             calendar: the calendar; default: none, or that of the schedule
@@ -4433,7 +4653,8 @@ class AsyncTriggerOperations:
             project: limits the request to this project
         """
     async def ledger(
-        self, id: _String, *,
+        self, id: _String = ..., *,
+        key: _String = ...,
         from_: _String | None = ...,
         to: _String | None = ...,
         limit: int | None = ...,
@@ -4446,6 +4667,7 @@ class AsyncTriggerOperations:
 
         Args:
             id: the id or the name of the schedule
+            key: in place of `id`
             from_: the first time or day, inclusive; default: the first day of the month of `to`
             to: the last time or day, inclusive; default: now
             limit: the most entries in a page: 100 by default, at most 1,000
@@ -4454,7 +4676,8 @@ class AsyncTriggerOperations:
             project: limits the request to this project
         """
     async def backfill(
-        self, id: _String, *,
+        self, id: _String = ..., *,
+        key: _String = ...,
         from_: _String | None = ...,
         to: _String | None = ...,
         dry_run: bool | None = ...,
@@ -4471,6 +4694,7 @@ class AsyncTriggerOperations:
 
         Args:
             id: the id or the name of the schedule
+            key: in place of `id`
             from_: the first time or day, inclusive
             to: the last time or day, inclusive; default: now
             dry_run: counts the due times, and starts nothing
@@ -4483,7 +4707,8 @@ class AsyncTriggerOperations:
             project: limits the request to this project
         """
     async def settle(
-        self, id: _String, *,
+        self, id: _String = ..., *,
+        key: _String = ...,
         time: _String,
         run: _String | None = ...,
         reason: _String | None = ...,
@@ -4495,6 +4720,7 @@ class AsyncTriggerOperations:
 
         Args:
             id: the id or the name of the schedule
+            key: in place of `id`
             time: the time of a row of trigger.ledger, or a day with one row; local to the schedule without an offset
             run: the id of a completed run that has done the work, such as a manual one
             reason: why the due time needs no run; optional beside `run`
@@ -4615,7 +4841,7 @@ class AsyncItemOperations:
         Args:
             id: the id or the name of the item
             name: the whole name, in place of `id`
-            key: in place of `id`: selects the unfinished item or run with this key, or else the newest
+            key: in place of `id`: selects the schedule with this key, or the unfinished item or run, or else the newest
             strong: makes the read linearizable, even during a network partition
             wait: how long the response may wait, such as `30s`
             decrypt: asks for the true data and result of a task. Only the user who has created the item gets them
@@ -6136,7 +6362,7 @@ class AsyncRunOperations:
         Args:
             id: the id or the name of the run
             name: the whole name, in place of `id`
-            key: in place of `id`: selects the unfinished item or run with this key, or else the newest
+            key: in place of `id`: selects the schedule with this key, or the unfinished item or run, or else the newest
             strong: makes the read linearizable, even during a network partition
             wait: how long the response may wait, such as `30s`
             project: limits the request to this project
@@ -6594,7 +6820,7 @@ class AsyncRunOperations:
         Args:
             id: the id or the name of the run
             name: the whole name, in place of `id`
-            key: in place of `id`: selects the unfinished item or run with this key, or else the newest
+            key: in place of `id`: selects the schedule with this key, or the unfinished item or run, or else the newest
             strong: makes the read linearizable, even during a network partition
             project: limits the request to this project
         """
@@ -6958,6 +7184,7 @@ class AsyncAuditOperations:
         limit: int | None = ...,
         strong: bool | None = ...,
         wait: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> AuditPage:
         """Returns a page of events in the order of the log; its cursor is the field after.
@@ -6979,6 +7206,7 @@ class AsyncAuditOperations:
             limit: the most entries in a page: 100 by default, at most 1,000
             strong: makes the read linearizable, even during a network partition
             wait: how long to wait for an event that matches, such as 30s. With it, the field next of the response is never empty
+            project: limits the request to this project
         """
     async def records(
         self, *,
@@ -7238,6 +7466,8 @@ class AsyncEntities:
         function: _String | RefByID | _Object | None = ...,
         name: _String | None = ...,
         time_zone: _String | None = ...,
+        key: _String | None = ...,
+        where: _Object | None = ...,
         project: _String = ...,
         request_id: str | None = ...,
     ) -> AsyncIterator[Trigger]:
@@ -7245,7 +7475,8 @@ class AsyncEntities:
     @overload
     def each(  # type: ignore
         self, verb: Literal["trigger.ledger"], /, *,
-        id: _String,
+        id: _String = ...,
+        key: _String = ...,
         from_: _String | None = ...,
         to: _String | None = ...,
         limit: int | None = ...,
@@ -7488,6 +7719,7 @@ class AsyncEntities:
         limit: int | None = ...,
         strong: bool | None = ...,
         wait: _String | None = ...,
+        project: _String = ...,
         request_id: str | None = ...,
     ) -> AsyncIterator[Event]:
         """Yields the records of all pages of audit.events."""

@@ -478,12 +478,12 @@ class CanceledMany(TypedDict):
     """how many unfinished runs match the filter of item.cancel_many and continue, as they are Processing or have no item"""
 
 class ChangedTriggers(TypedDict):
-    """ChangedTriggers is the response of a bulk change of schedules. If some are left and there is no error, send the request again with the same request id."""
+    """ChangedTriggers is the response of a bulk change of schedules. If some are left and there is no refusal, send the request again with the same request id."""
     matched: int
     """how many schedules the filters selected"""
     changed: int
     """how many of them were paused, resumed or deleted"""
-    error: NotRequired[Error]
+    refusal: NotRequired[Error]
     """says why Belfry has refused the first schedule that it could not change"""
 
 class ClusterSettings(TypedDict):

@@ -9,7 +9,7 @@ import { fromInput, lengthOf, moment } from "../time"
 import { shownZone } from "../zones"
 
 interface ManyProps { filters: object; chosen: Item[]; close: () => void; done: () => void }
-interface Done { matched: number; canceled?: number; updated?: number; changed?: number; error?: { code: string; message: string } }
+interface Done { matched: number; canceled?: number; updated?: number; changed?: number; refusal?: { code: string; message: string } }
 
 /** What the filters are, in words. */
 function Filters({ filters }: { filters: object }) {
@@ -54,7 +54,7 @@ export async function untilDone(name: string, input: object, done: (answer: Done
   for (let last = -1; ;) {
     const answer = await ask<Done>(name, input, undefined, id)
     const n = done(answer)
-    if (answer.error) throw new ApiError(answer.error.code, `${n.toLocaleString("en")} of ${count(answer.matched, noun)} changed. Belfry has refused ${answer.error.message}`)
+    if (answer.refusal) throw new ApiError(answer.refusal.code, `${n.toLocaleString("en")} of ${count(answer.matched, noun)} changed. Belfry has refused ${answer.refusal.message}`)
     if (n >= answer.matched || n === last) return n
     say(`${count(answer.matched - n, noun)} to go…`)
     last = n
