@@ -21,6 +21,9 @@ func TestTheProjectOfACommand(t *testing.T) {
 		{variable: "shop", line: "api run.cancel_many", project: "shop"},
 		{variable: "shop", line: "cluster reload", project: "shop"},
 		{variable: "shop", line: "secret list"},
+		{variable: "shop", line: "audit events"},
+		{line: "audit events --project shop", project: "shop"},
+		{variable: "shop", line: "rule replay lead --since 1h"},
 		{variable: "shop", line: "export " + t.TempDir()},
 		{variable: "", line: "item list"},
 

@@ -58,7 +58,7 @@ type eventsOptions struct {
 func auditEvents() cmdkit.Command {
 	var opts eventsOptions
 	return cmdkit.Command{
-		Name: "events", Usage: "list events in the order in which they happened; -o json prints one event per line",
+		Name: "events", ProjectByFlag: true, Usage: "list events in the order in which they happened; -o json prints one event per line",
 		Example: "belfry audit events --entity item --since 2h\nbelfry audit events --function invoice --key 'order/*' --after 4711.00002 --wait 30s",
 		Flags: append(filterFlags(&opts.request),
 			bind.Time(&opts.request.Until, "until", "only events until `TIME`, or a duration ago such as 2h"),
@@ -166,7 +166,7 @@ func (o *atOptions) run(ctx context.Context, s *cmdkit.Session) error {
 func auditTail() cmdkit.Command {
 	var in api.AuditEvents
 	return cmdkit.Command{
-		Name: "tail", Usage: "show events as they happen, until interrupted",
+		Name: "tail", ProjectByFlag: true, Usage: "show events as they happen, until interrupted",
 		Example: "belfry audit tail --entity item\nbelfry audit tail --after 4711.00002 -o json",
 		Flags:   filterFlags(&in),
 		Run:     func(ctx context.Context, s *cmdkit.Session) error { return tail(ctx, s, in) },

@@ -41,6 +41,7 @@ func replayRule(n crud.Entity[api.Rule]) cmdkit.Command {
 			bind.Bool(&opts.dryRun, "dry-run", "only list them; -o json has their whole data"),
 		},
 		ChangesMany: true,
+		AllProjects: true, // messages belong to no project
 		Run:         opts.run,
 	}
 }

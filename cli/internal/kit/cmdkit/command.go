@@ -30,6 +30,8 @@ type Command struct {
 	ChangesMany bool
 	// AllProjects says that it must see all records, so it takes no project from the global flag or the environment.
 	AllProjects bool
+	// ProjectByFlag says that a project changes what it shows of the project's own records, so it ignores the environment.
+	ProjectByFlag bool
 	// Completions are what a shell offers for the first argument.
 	Completions []string
 }

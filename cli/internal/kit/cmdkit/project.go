@@ -18,7 +18,7 @@ func (cmd Command) chooseProject(s *Session) error {
 	switch {
 	case options.Project != "" && cmd.AllProjects:
 		return input.Usagef("%s cannot be limited to a project: see %[1]s --help", s.Command)
-	case options.Project != "", cmd.AllProjects, !isSet:
+	case options.Project != "", cmd.AllProjects, cmd.ProjectByFlag, !isSet:
 		return nil
 	}
 
