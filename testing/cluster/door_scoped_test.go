@@ -105,6 +105,11 @@ func TestAScopedTokenWorksOverNATSAndStaysInItsScope(t *testing.T) {
 		}
 	}
 
+	ofProject := d.mustBelfry(d.URL, d.admin, "--project", "crm", "user", "token", "create", "-o", "json")
+	if !strings.Contains(ofProject, `"crm"`) || !strings.Contains(ofProject, "SCOPED") {
+		t.Errorf("got %s, want a token for the project crm", ofProject)
+	}
+
 	// 3. The node refuses a request for other work without a reply subject, and drops one with the inbox of another token.
 	refusals := d.refusals(api.Forbidden)
 	for _, reply := range []string{"", full["inbox_prefix"] + ".x", api.InboxPrefix(api.Admin) + ".x", api.LocalInboxPrefix + ".x"} {

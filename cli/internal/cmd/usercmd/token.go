@@ -50,6 +50,11 @@ func createToken() cmdkit.Command {
 			bind.LocalNode(&opts.dataDir),
 		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
+			if global := &s.Conn.Options; opts.project == "" && !global.ProjectIsDefault { // --project stands before the command
+				opts.project = global.Project
+				global.Project = ""
+			}
+
 			in := api.TokenCreate{ID: s.Arg(), Name: opts.name, Expires: opts.expires, Only: opts.only, Functions: opts.functions, Project: opts.project, Also: opts.also}
 			raw, err := askForUser(ctx, s, opts.dataDir, "token_create", in)
 			if err != nil {
