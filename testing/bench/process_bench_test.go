@@ -23,22 +23,25 @@ const (
 // memoryOf returns a field of the status of a process, in MiB.
 func memoryOf(b *testing.B, p *cluster.Process, field string) float64 {
 	b.Helper()
-	return memoryIn(b, strconv.Itoa(p.Pid()), "status", field)
-}
-
-// memoryIn returns a field of a file in /proc/PID, in MiB.
-func memoryIn(b *testing.B, pid, file, field string) float64 {
-	b.Helper()
-	status, err := os.ReadFile("/proc/" + pid + "/" + file)
+	mib, err := memoryIn(strconv.Itoa(p.Pid()), "status", field)
 	if err != nil {
 		b.Fatal(err)
 	}
-	_, rest, _ := strings.Cut(string(status), field+":")
+	return mib
+}
+
+// memoryIn returns a field of a file in /proc/PID, in MiB.
+func memoryIn(pid, file, field string) (float64, error) {
+	text, err := os.ReadFile("/proc/" + pid + "/" + file)
+	if err != nil {
+		return 0, err
+	}
+	_, rest, _ := strings.Cut(string(text), field+":")
 	var kib float64
 	if _, err := fmt.Sscan(rest, &kib); err != nil {
-		b.Fatalf("the status of the process has no %s: %v", field, err)
+		return 0, fmt.Errorf("the %s of the process has no %s: %w", file, field, err)
 	}
-	return kib / 1024
+	return kib / 1024, nil
 }
 
 // useDefaultCollector keeps the settings of Go's garbage collector from the nodes that the benchmark starts. A setting

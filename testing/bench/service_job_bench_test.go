@@ -115,7 +115,9 @@ func measureServiceJobs(b *testing.B, template, authority string, serve func(job
 	workers := descendantsOf(fmt.Sprint(p.Pid()))
 	var together float64
 	for _, pid := range workers {
-		together += memoryIn(b, pid, "smaps_rollup", "Pss") // forks share pages, which must count once
+		// Forks share pages, which PSS counts once. A spare worker may have ended, and then counts as 0.
+		mib, _ := memoryIn(pid, "smaps_rollup", "Pss")
+		together += mib
 	}
 
 	release()
@@ -126,12 +128,13 @@ func measureServiceJobs(b *testing.B, template, authority string, serve func(job
 
 	var largest float64
 	for _, pid := range workers {
-		largest = max(largest, memoryIn(b, pid, "status", peak))
+		mib, _ := memoryIn(pid, "status", peak) // likewise
+		largest = max(largest, mib)
 	}
 	b.ReportMetric(together, "workers-PSS-MiB")
 	b.ReportMetric(largest, "worker-peak-MiB")
 	b.ReportMetric(memoryOf(b, p, peak), "node-peak-MiB")
-	if len(workers) == 0 || max(together, largest) >= boundMiB {
+	if min(together, largest) == 0 || max(together, largest) >= boundMiB {
 		b.Errorf("%d processes take %.0f MiB, and the peak of one is %.0f: want less than %d", len(workers), together, largest, boundMiB)
 	}
 }
