@@ -1,6 +1,6 @@
 # Long campaigns, which the Makefile includes. make check-all has a short round of each kind.
 
-.PHONY: race pythons kill9 limits messages steps campaign triggers sim requests compare chaos partitions sequences remedies app-deploys grow nats backup faults cuts upgrade guest
+.PHONY: race pythons kill9 limits messages steps campaign triggers sim requests compare chaos partitions sequences remedies app-deploys grow nats natscli backup faults cuts upgrade guest
 
 # It skips only the tests that simulate months.
 race: ## run the tests with the race detector, RACE_TIMES (1) times
@@ -91,6 +91,12 @@ grow: ## kill backup, restore and cluster init at each step, with INIT_ITEMS (10
 NATS_VERSIONS ?= v2.10.7 v2.10.27 v2.11.17 v2.12.15
 nats: ## run, back up and restore on each of NATS_VERSIONS as the external NATS
 	NATS_VERSIONS="$(NATS_VERSIONS)" $(GO) test -count=1 -run TestOlderNATS -v -timeout 30m ./testing/cluster
+
+NATS_CLI_VERSION ?= v0.5.1
+NATS_CLI ?= $(CURDIR)/bin/natscli/$(NATS_CLI_VERSION)/nats
+natscli: ## play the guide for other services with the nats command, through a failover; needs jq
+	test -x "$(NATS_CLI)" || GOBIN="$(dir $(NATS_CLI))" $(GO) install github.com/nats-io/natscli/nats@$(NATS_CLI_VERSION)
+	NATS_CLI="$(NATS_CLI)" $(GO) test -count=1 -run TestTheNATSCommand -v -timeout 20m ./testing/cluster
 
 backup: ## measure backup and restore of BACKUP_ITEMS (1000000) items
 	$(GO) test -run '^$$' -bench BenchmarkBackup -benchtime 1x -timeout 30m ./testing/cluster
