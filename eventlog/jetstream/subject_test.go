@@ -28,4 +28,3 @@ func TestSubjectsMatchAsInNATS(t *testing.T) {
 		}
 	}
 }
-
