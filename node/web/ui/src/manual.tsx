@@ -11,6 +11,7 @@ export type ManualPage =
   | "authentication#invite-a-person"
   | "authentication#log-in"
   | "automations"
+  | "customer-schedules"
   | "failures#cancel-a-run"
   | "failures#rerun-a-run"
   | "failures#rerun-many-runs"
