@@ -2,6 +2,7 @@
 import { ApiError, ask } from "../api"
 import { readUntil, untilField } from "../fields"
 import { Action, askFirst, count, type Fields, pauseReasonField, say } from "../parts"
+import { withPageProject } from "../project"
 import { untilDone } from "./items-many"
 import type { Filters } from "./schedules-search"
 
@@ -15,7 +16,8 @@ type Verb = keyof typeof changes
 const inWords = ({ key, where = {}, function: of }: Filters) =>
   [key && `key ${key}`, ...Object.entries(where).map(([path, value]) => `${path}=${value}`), of && "one function"].filter(Boolean).join(", ")
 
-async function askChange(verb: Verb, filters: Filters): Promise<void> {
+async function askChange(verb: Verb, chosen: Filters): Promise<void> {
+  const filters = withPageProject(chosen)
   const { yes, kind, says } = changes[verb], name = `trigger.${verb}_many`
   const countMatches = async () => (await ask<{ matched: number }>(name, { ...filters, dry_run: true })).matched
   const matched = await countMatches()
