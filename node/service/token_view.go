@@ -35,7 +35,7 @@ var readsOf = map[reflect.Type][]string{
 // receipts are the responses that have only ids, names, counts, times, and what follows from the request itself.
 var receipts = []reflect.Type{
 	reflect.TypeFor[api.Deleted](), reflect.TypeFor[api.Backfilled](), reflect.TypeFor[api.Uploaded](),
-	reflect.TypeFor[api.UpdatedMany](), reflect.TypeFor[api.CanceledMany](), reflect.TypeFor[api.RetriedMany](),
+	reflect.TypeFor[api.UpdatedMany](), reflect.TypeFor[api.CanceledMany](), reflect.TypeFor[api.RetriedMany](), reflect.TypeFor[api.ChangedTriggers](),
 	reflect.TypeFor[api.Sent](), reflect.TypeFor[api.SentMany](), // a duplicate must have the data of its original
 	reflect.TypeFor[api.Secret](), reflect.TypeFor[api.RekeyProgress](), reflect.TypeFor[api.StoredVariable](),
 	reflect.TypeFor[api.UserDeleted](), reflect.TypeFor[api.SetRole](), reflect.TypeFor[api.IdentityChange](),

@@ -13,7 +13,7 @@ import (
 func TestEachFieldIsHarmlessOrContent(t *testing.T) {
 	contents := map[string]string{
 		"Function": "code files lock env note secret_note parameters data_fields", "Automation": "note data_fields", "Step": "data when each", "StepWait": "for_expression until signal by",
-		"Trigger": "data pause_reason", "Rule": "when key data signal pause_reason last_error", "CancelOn": "when key", "Effect": "key error warning",
+		"Trigger": "data key pause_reason", "Rule": "when key data signal pause_reason last_error", "CancelOn": "when key", "Effect": "key error warning",
 		"Item": "description data key about match result result_excerpt error cancel_reason note", "Wait": "step signals", "CalledBy": "step", "Trace": "tracestate",
 		"Run":     "data key about match signals steps choices result result_excerpt error cancel_reason logs logs_truncated note",
 		"Failure": "id name title error place messages other_runs", "ResolvedFailure": "id error", "FailedRule": "error", "Attention": "group detail remedy",
