@@ -182,6 +182,11 @@ func TestAScopedTokenReachesNoOtherWorkWithAnyOperation(t *testing.T) {
 				if got := ask.says(verb, body); !strings.Contains(got, want) || strings.Contains(got, "confidential") {
 					t.Errorf("%s %s at %s: got %s, want %s", verb, body, p.node, got, want)
 				}
+
+				inOther := strings.Replace(`{"project":"pay",`+body[1:], ",}", "}", 1) // the field project must not widen a token
+				if got := ask.says(verb, inOther); strings.Contains(got, "confidential") {
+					t.Errorf("%s %s at %s: got %s", verb, inOther, p.node, got)
+				}
 			}
 		}
 
