@@ -136,7 +136,7 @@ func TestAnOutcomeNamesItsWorkInEachFeed(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	d.do("function.create", `{"name":"pay","code":"def execute(current_user, **data): pass"}`)
+	d.do("function.create", `{"name":"pay","applied":{"project":"wages","file":"belfry.toml"},"code":"def execute(current_user, **data): pass"}`)
 	d.do("function.create", `{"name":"shop.mail","code":"def execute(current_user, **data): pass"}`)
 	scoped := d.do("user.token_create", `{"id":"admin","functions":["shop.*"]}`)["token"]
 	cancel := func(function, key string) {
@@ -174,7 +174,8 @@ func TestAnOutcomeNamesItsWorkInEachFeed(t *testing.T) {
 	})
 	byFunction := next(d.admin, "after=0&function=shop.mail", func() {})
 	byKey := next(d.admin, "after=0&key=wage/2", func() {})
-	if got := fmt.Sprintln(first.Function, first.Key, live.Key, byFunction.Key, byKey.Key); got != "shop.mail order/1 order/2 order/1 wage/2\n" {
+	byProject := next(d.admin, "project=wages&after="+first.Place, func() {})
+	if got := fmt.Sprintln(first.Function, first.Key, live.Key, byFunction.Key, byKey.Key, byProject.Key); got != "shop.mail order/1 order/2 order/1 wage/2 wage/2\n" {
 		t.Errorf("the streams begin with %s", got)
 	}
 

@@ -92,7 +92,7 @@ func TestAReadOfAsyncClientDoesNotWaitBehindTenWaits(t *testing.T) {
 	t.Parallel()
 	p := cluster.New(t)
 	p.Start()
-	prints(t, withWheel(t, p, "testdata/waits.py"), "timeout\n[0, 1, 2, 3, 4, 5, 6, 7, 8, 9]\n10\n10\n[1]\n")
+	prints(t, withWheel(t, p, "testdata/waits.py"), "timeout\n[0, 1, 2, 3, 4, 5, 6, 7, 8, 9]\n10\n10\norder/7\n[1]\n")
 }
 
 func TestPythonClientsCheckTheCertificate(t *testing.T) {

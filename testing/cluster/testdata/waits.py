@@ -25,6 +25,13 @@ async def main():
     print([run["result"] for run in await asyncio.gather(*waits)])
     print(len({run["id"] async for run in belfry.each("run.list", limit=3)}))
     print(len([event async for event in belfry.each("audit.events", entity="run", verbs=["completed"], limit=3)]))
+    outcomes = belfry.each("audit.events", function="waits", wait="10ms")
+    for _ in runs:
+        await outcomes.__anext__()
+    following = asyncio.ensure_future(outcomes.__anext__())
+    await belfry.item.create(function="waits", key="order/7", after="1h")
+    await belfry.item.cancel(key="order/7")
+    print((await following)["key"])
     print([version["version"] async for version in belfry.each("function.versions", id="waits")])
 
 
