@@ -25,6 +25,8 @@ func TestTheProjectOfACommand(t *testing.T) {
 		{line: "audit events --project shop", project: "shop"},
 		{variable: "shop", line: "rule replay lead --since 1h"},
 		{variable: "shop", line: "export " + t.TempDir()},
+		{variable: "shop", line: "audit events --all"},
+		{variable: "shop", line: "audit events --project crm", project: "crm"},
 		{variable: "", line: "item list"},
 
 		{variable: "", line: "item cancel-many --function mail --yes", refusal: "BELFRY_PROJECT is empty"},
@@ -33,6 +35,7 @@ func TestTheProjectOfACommand(t *testing.T) {
 		{variable: "shop", line: `api item.list {"project":"crm"}`, refusal: "another project"},
 		{line: "secret list --project shop", refusal: "cannot be limited to a project"},
 		{line: "user create --id ann --project shop", refusal: "cannot be limited to a project"},
+		{line: "rule replay alarm --since 1h --project shop", refusal: "cannot be limited to a project"},
 		{line: "--project shop apply .", refusal: "cannot be limited to a project"},
 	} {
 		t.Setenv("BELFRY_PROJECT", c.variable)
