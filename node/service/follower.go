@@ -95,9 +95,10 @@ func (s *Service) Delivery(ctx context.Context, user string, body []byte) (query
 		return nil, err
 	}
 
-	in, err := command.Decode[api.AuditEvents](r.body.JSON)
+	reader := s.changer.reader
+	delivery, err := s.changer.withProject(r.operation(), queries(reader, reader.NewDelivery))(ctx, r)
 	if err != nil {
 		return nil, err
 	}
-	return s.changer.reader.NewDelivery(ctx, r.caller(), in)
+	return delivery.(query.Delivery), nil
 }
