@@ -21,6 +21,9 @@ func EventWork(job *projection.Job, state *projection.State) api.EventWork {
 	}
 
 	w.Trigger, _ = TriggerOf(job, state)
+	if t := state.Trigger(w.Trigger); t != nil {
+		w.TriggerKey = t.Key
+	}
 	return w
 }
 

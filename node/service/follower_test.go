@@ -86,13 +86,20 @@ func TestAnOutcomeNamesItsWork(t *testing.T) {
 			run.retry {"id":"$r"} => {"id":"$again"}
 			run.cancel {"id":"$again"} => {}
 			audit.events {"key":"order/7"} => {"events":[{"subject":"$r","key":"order/7"},{"subject":"$again","key":"order/7"}]}`,
+		"with a key that has no number": `
+			rule.create {"name":"r","subject":"s","key":"k","again":"add","after":"1h","function":"hello"} => {}
+			message.send {"subject":"s"} => {}
+			message.send {"subject":"s"} => {}
+			item.list {"key":"k~2"} => {"records":[{"id":"$second","key":"k~2"}]}
+			item.cancel {"id":"$second"} => {}
+			audit.events {"key":"k"} => {"events":[{"subject":"$second","key":"k"}]}`,
 		"with its schedule": `
-			trigger.create {"name":"t","function":"hello","cron_schedule":"0 9 1 1 *"} => {"id":"$t"}
+			trigger.create {"name":"t","key":"customer/4","function":"hello","cron_schedule":"0 9 1 1 *"} => {"id":"$t"}
 			trigger.run {"id":"$t"} => {"id":"$r"}
 			run.cancel {"id":"$r"} => {}
 			run.retry {"id":"$r"} => {"id":"$again"}
 			run.cancel {"id":"$again"} => {}
-			audit.events {"function":"hello"} => {"events":[{"subject":"$r","trigger":"$t","key":null},{"subject":"$again","trigger":"$t"}]}
+			audit.events {"key":"customer/*"} => {"events":[{"subject":"$r","trigger":"$t","triggerkey":"customer/4","key":null},{"subject":"$again","triggerkey":"customer/4"}]}
 			trigger.delete {"id":"$t"} => {}
 			audit.events {"function":"hello"} => {"events":[{"trigger":"$t","triggerkey":null},{"trigger":"$t"}]}`,
 		"only to roles that see keys": `
