@@ -32,7 +32,7 @@ type replayOptions struct {
 func replayRule(n crud.Entity[api.Rule]) cmdkit.Command {
 	var opts replayOptions
 	return cmdkit.Command{
-		Name: "replay", AllProjects: true, Usage: "replay the messages on which a rule has failed, to that rule only", Argument: n.Argument, Example: n.Example("replay"),
+		Name: "replay", Usage: "replay the messages on which a rule has failed, to that rule only", Argument: n.Argument, Example: n.Example("replay"),
 		Notes: "Other rules do not see them. The rule acts on each message once, also if you run the command again or the sender resends it. " +
 			"A message creates no item if cancel_on has canceled its key since.",
 		Flags: bind.Flags{
