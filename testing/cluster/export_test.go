@@ -215,6 +215,6 @@ func TestAProjectLeavesSchedulesWithAKeyAlone(t *testing.T) {
 	r.run(0, "export . --all", "0 files written", "the schedules with a key are left out")
 
 	r.edit("report.py", `name = "nightly"`, `name = "weekly"`)
-	r.run(0, "apply .", "1 created")
+	r.run(0, "apply . --prune", "1 created")
 	r.run(0, "trigger count --name weekly", "2")
 }

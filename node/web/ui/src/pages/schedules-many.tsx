@@ -39,10 +39,9 @@ async function askChange(verb: Verb, chosen: Filters): Promise<void> {
 }
 
 export function ChangeMatching({ filters }: { filters: Filters }) {
-  return <div class="head">
-    <span class="grow" />
+  return <>
     <Action needs="trigger.pause_many" act={() => askChange("pause", filters)}>Pause all that match…</Action>
     <Action needs="trigger.resume_many" act={() => askChange("resume", filters)}>Resume all that match…</Action>
     <Action needs="trigger.delete_many" danger act={() => askChange("delete", filters)}>Delete all that match…</Action>
-  </div>
+  </>
 }

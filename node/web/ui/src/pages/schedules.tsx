@@ -61,6 +61,8 @@ function ScheduleList() {
   const by = (Object.keys(orders).find(name => name === query.get("sort")) ?? "next") as keyof typeof orders
   const [rows, setRows] = useHere("rows", rowsAtOnce)
   const failing = useFailing(all), isNarrowed = "key" in filters || "where" in filters
+  const hasKeys = useRef(false) // stays true, or the field would vanish while its search loads
+  hasKeys.current ||= isNarrowed || all.some(t => t.key)
   const shown = useOrder(all.filter(t => matches(t, failing(t), words)), orders[by], by + filter)
   const selection = useSelection(shown.list), { chosen } = selection
   const paused = chosen.filter(resumable), active = chosen.some(t => t.active)
@@ -72,7 +74,6 @@ function ScheduleList() {
       {query.has("function") && <button type="button" onClick={() => setQuery({ function: "" })}>Of one function <span aria-hidden="true">✕</span></button>}
       {!chosen.length && <a class="text" href="/calendars">Calendars</a>}
       <Search label="Name, time, paused, failing…" />
-      {seesContents() && (query.has("key") || all.some(t => t.key)) && <Search label="Key, or customer/42/*" name="key" />}
       {chosen.length
         ? <>
           {active && <Action shortcut="p" act={() => askPause(chosen)}>Pause…</Action>}
@@ -85,7 +86,10 @@ function ScheduleList() {
         : <Action needs="trigger.create" main shortcut="n" act={() => go("/schedules?new=1")}>New schedule</Action>}
     </div>
     {total !== undefined && <p class="soft">The list has the newest of {count(total, "schedule")}. To find the others, search by name{seesContents() && ", by key, or by data such as customer=42"}.</p>}
-    {isNarrowed && !words.length && !chosen.length && all.length > 0 && <ChangeMatching filters={filters} />}
+    {hasKeys.current && seesContents() && <div class="head">
+      <Search label="Key, or customer/42/*" name="key" /><span class="grow" />
+      {isNarrowed && !words.length && !chosen.length && all.length > 0 && <ChangeMatching filters={filters} />}
+    </div>}
     <div class="sheet">
       {shown.list.length
         ? <table class="schedules" {...shown.hold}>
