@@ -66,7 +66,7 @@ func TestOpenAPIRefusesWrongJSON(t *testing.T) {
 	t.Parallel()
 	s := newAPISchema(t, string(readFile(t, "../../node/web/openapi.json")))
 
-	for _, body := range []string{`{}`, `{"name":null}`, `{"name":"x","priorty":1}`, `{"name":"x","retry":3}`, `{"name":"x","again":"add"}`, `{"name":"x","data":[]}`} {
+	for _, body := range []string{`{"name":5}`, `{"name":"x","priorty":1}`, `{"name":"x","retry":3}`, `{"name":"x","again":"add"}`, `{"name":"x","data":[]}`} {
 		if validateJSON(s.request("item.create"), body) == nil {
 			t.Errorf("the request %s is valid", body)
 		}

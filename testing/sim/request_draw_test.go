@@ -309,7 +309,7 @@ func (d *drawer) draw() (verb string, in body) {
 		in = body{"id": d.id("run")}
 	case verb == "run.stats":
 		in = pick(d.random, []body{{}, {"function": "hello"}, {"trigger": d.id("trigger")}, {"since": time.Now().Add(-time.Minute).UTC().Format(time.RFC3339)}})
-	case action == "list" && entity != "secret" && entity != "variable", verb == "run.failures", verb == "audit.events":
+	case action == "list" && entity != "secret" && entity != "variable" && entity != "project", verb == "run.failures", verb == "audit.events":
 		in = body{"limit": 1 + d.random.number(30)}
 	case action == "update":
 		in = body{"id": d.id(entity), "name": d.name(entity)}

@@ -857,7 +857,7 @@ class TriggerOperations:
 class ItemOperations:
     def create(
         self, id: _String | None = ..., *,
-        name: _String,
+        name: _String | None = ...,
         description: _String | None = ...,
         run_date_time: _Time | None = ...,
         time_zone: _String | None = ...,
@@ -4731,7 +4731,7 @@ class AsyncTriggerOperations:
 class AsyncItemOperations:
     async def create(
         self, id: _String | None = ..., *,
-        name: _String,
+        name: _String | None = ...,
         description: _String | None = ...,
         run_date_time: _Time | None = ...,
         time_zone: _String | None = ...,

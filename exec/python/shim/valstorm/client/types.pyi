@@ -1499,7 +1499,7 @@ class ItemCreateRequest(TypedDict):
     """The request of `item.create`."""
     id: NotRequired[_String | None]
     """the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits"""
-    name: _String
+    name: NotRequired[_String | None]
     """a name of at most 200 characters; it need not be unique. In `item.create`, it defaults to the name of the function"""
     description: NotRequired[_String | None]
     """a description for people, at most 10,000 characters"""
