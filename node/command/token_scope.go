@@ -53,9 +53,9 @@ func checkScope(state *projection.State, c Command) error {
 	case SignalRun:
 		return c.checkSignal(state)
 	case Create:
-		if item, ok := c.record.(*itemDraft); ok && item.Function != (eventlog.Ref{}) {
+		if item, ok := c.record.(*itemDraft); ok && cmp.Or(item.Function, item.Automation) != (eventlog.Ref{}) {
 			return cmp.Or(
-				c.checkNew(state, item.sendersFunction(state), item.Function, item.Data),
+				c.checkNewItem(state, item),
 				c.checkJobs(state, state.Job(c.ID), state.MergedInto(c.ID), state.Job(c.Replaces)),
 				c.checkJobs(state, state.OpenFamily(item.Key)...),
 			)
@@ -76,12 +76,28 @@ func (c SignalRun) checkSignal(state *projection.State) error {
 	if err := c.checkJobs(state, job); err != nil || job == nil {
 		return err
 	}
+	return c.checkFilesFor(state, job.Target, c.Request.Data)
+}
 
-	data, err := c.trueValues(c.Request.Data)
+func (by By) checkNewItem(state *projection.State, item *itemDraft) error {
+	if item.Function != (eventlog.Ref{}) {
+		return by.checkNew(state, item.sendersFunction(state), item.Function, item.Data)
+	}
+
+	a := state.AutomationByRef(item.Automation.ID+item.Automation.Name, item.Automation.ID != "")
+	if a == nil {
+		return by.Scope.ErrOtherWork()
+	}
+	return cmp.Or(by.Scope.CheckTarget(state, a.ID), by.checkFilesFor(state, a.ID, item.Data))
+}
+
+// checkFilesFor checks data that starts no tasks: that of a signal or of an automation. target is an id.
+func (by By) checkFilesFor(state *projection.State, target string, data jsontext.Value) error {
+	data, err := by.trueValues(data)
 	if err != nil {
 		return err
 	}
-	return c.checkFiles(state, eventlog.Ref{ID: job.Target}, data)
+	return by.checkFiles(state, eventlog.Ref{ID: target}, data)
 }
 
 func (by By) checkJobs(state *projection.State, jobs ...*projection.Job) error {
@@ -131,11 +147,23 @@ func (by By) checkStart(state *projection.State, function eventlog.Ref, data jso
 	}
 
 	for _, task := range further {
-		if err := CheckSender(state, by.Scope, task); err != nil {
+		if err := by.checkFurther(state, f, task); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// checkFurther checks a task that a worker of first will start. That worker prefers the function TASK@APP of its application.
+// The plain name passes too, as in 0.7.0. first may be nil.
+func (by By) checkFurther(state *projection.State, first *projection.Function, task string) error {
+	if first != nil {
+		own := functionApart(state, task, first.Task.CeleryApp())
+		if own != nil && (own.Applied == nil || !own.Applied.Pruned) && by.Scope.Allows(state, own) {
+			return nil
+		}
+	}
+	return CheckSender(state, by.Scope, task)
 }
 
 // CheckSender refuses the name of a function for which a scope allows no new work.

@@ -60,14 +60,10 @@ func (by By) checkScheduleData(state *projection.State, t *projection.Trigger, d
 		by.Scope.Project = ""
 	}
 
-	target := eventlog.Ref{ID: t.Target()}
-	if t.Function.ID != "" {
-		return by.checkNew(state, target, target, data)
+	if t.Function.ID == "" {
+		return by.checkFilesFor(state, t.Target(), data)
 	}
 
-	data, err := by.trueValues(data)
-	if err != nil {
-		return err
-	}
-	return by.checkFiles(state, target, data)
+	function := eventlog.Ref{ID: t.Target()}
+	return by.checkNew(state, function, function, data)
 }

@@ -318,3 +318,22 @@ func TestATokenForAProjectStaysInIt(t *testing.T) {
 		both.play(t, [][3]string{{"function.run", `{"id":"pay"}`, refused}, {"function.run", `{"id":"shop.mail"}`, refused}}...)
 	})
 }
+
+func TestATokenForAProjectEnqueuesItsAutomations(t *testing.T) {
+	withPayroll(t, func(p *payroll) {
+		p.must("a", "automation.create", "", `{"name":"welcome","steps":[{"name":"a","function":"shop.mail"}],"applied":{"project":"shop","file":"belfry.toml"}}`)
+		const welcome = `{"automation":"welcome","after":"1h"`
+
+		p.onSubjectsOf(p.newToken(`"project":"shop"`)).play(t, [][3]string{
+			{"item.create", welcome + `}`, `"Queued"`},
+			{"item.create", welcome + `,"project":"shop"}`, `"Queued"`},
+			{"item.create", welcome + `,"key":"item","again":"keep"}`, refused},
+			{"item.create", welcome + `,"data":{"a":{"belfry_file":"$file"}}}`, refused},
+			{"item.create", `{"automation":"shop.flow"}`, refused},
+			{"item.create", `{"automation":"unknown"}`, refused},
+			{"item.count", `{}`, `"count":2`},
+		}...)
+
+		p.onSubjectsOf(p.newToken(`"functions":["*"]`)).play(t, [3]string{"item.create", welcome + `}`, refused})
+	})
+}
