@@ -56,3 +56,18 @@ func TestTheProjectOfACommand(t *testing.T) {
 		}
 	}
 }
+
+func TestARefusalSaysThatTheVariableHasChosenTheProject(t *testing.T) {
+	b := startBelfry(t)
+	b.onRequest = func(string, []byte) string {
+		return `{"error":{"code":"not_found","field":"project","message":"there is no project \"shop\""}}`
+	}
+	t.Setenv("BELFRY_PROJECT", "shop")
+
+	for line, want := range map[string]bool{"item list": true, "item list --project shop": false} {
+		status, _, errs := run(t, strings.Fields(line)...)
+		if status != cmdkit.ExitFailed || strings.Contains(errs, "BELFRY_PROJECT") != want {
+			t.Errorf("%s: got status %d and %q", line, status, errs)
+		}
+	}
+}

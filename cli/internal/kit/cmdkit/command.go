@@ -102,7 +102,7 @@ func (cmd Command) execute(p *program, parsed *cli.Context) error {
 	}
 
 	ctx := client.WithProgress(parsed.Context, func(message string) { s.Term.Note("%s", message) })
-	return cmd.Run(ctx, s)
+	return s.withSourceOfProject(cmd.Run(ctx, s))
 }
 
 // wrongUsage rewords an error of the flag package.

@@ -1,10 +1,12 @@
 package cmdkit
 
 import (
+	"errors"
 	"os"
 	"strings"
 
 	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/node/api"
 )
 
 // projectVariable stands in for --project, but only in the requests that take a project.
@@ -36,4 +38,13 @@ func (s *Session) RefuseEmptyProject() error {
 		return input.Usagef("%s is empty, so the change could reach all projects: set it to a project, or unset it", projectVariable)
 	}
 	return nil
+}
+
+// withSourceOfProject explains a refusal for a project that the command line does not name. Other errors stay as they are.
+func (s *Session) withSourceOfProject(err error) error {
+	refusal, isRefusal := errors.AsType[*api.Error](err)
+	if options := s.Conn.Options; !isRefusal || refusal.Field != api.FieldProject || !options.ProjectIsDefault || options.Project == "" {
+		return err
+	}
+	return &input.NotedError{Err: err, Note: "the project comes from " + projectVariable + ": unset it to reach all records"}
 }
