@@ -30,7 +30,7 @@ func (g gaps) explain(view *api.LineageView, begins projection.Mark) {
 	}
 
 	explain(gapPruned, "relatives that ended before history begins are pruned, so some may be missing")
-	explain(gapToken, "this token is for other functions than some relatives, so they and their own relatives are missing")
+	explain(gapToken, "some relatives are outside the project or the scope of the token, so they and their own relatives are missing")
 	explain(gapEncoded, "a message has an encoded body, so any tasks that were to follow it are missing")
 	explain(gapDistance, fmt.Sprintf("relatives more than %d generations away are missing: open the first or the last run", api.LineageDistanceMax))
 	explain(gapSize, "the family is too large for one response, so some relatives are missing, also from the counts")
