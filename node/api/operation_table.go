@@ -93,7 +93,7 @@ var operations = []Operation{
 		"Resumes a paused schedule.").
 		without("until", "keep_messages"),
 	row[PauseTriggers, ChangedTriggers]("trigger.pause_many", editor, bulk|operates|also,
-		"Pauses all active schedules that match the filters."),
+		"Pauses all schedules that match the filters."),
 	row[ResumeTriggers, ChangedTriggers]("trigger.resume_many", editor, bulk|operates|also,
 		"Resumes all paused schedules that match the filters."),
 	row[DeleteTriggers, ChangedTriggers]("trigger.delete_many", editor, bulk|also,

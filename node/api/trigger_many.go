@@ -3,7 +3,7 @@ package api
 // HasFilter reports whether a filter is set. A bulk change needs one.
 func (l TriggerList) HasFilter() bool { return l != TriggerList{List: l.List} }
 
-// PauseTriggers pauses the active schedules that the filters select. With DryRun they are only counted.
+// PauseTriggers pauses the schedules that the filters select. With DryRun they are only counted.
 type PauseTriggers struct {
 	TriggerList
 	Reason string `json:"reason,omitzero"`

@@ -16,7 +16,7 @@ func (c *Client) ResumeTrigger(ctx context.Context, in api.Pause) (api.Trigger, 
 	return call[api.Trigger](ctx, c, "trigger", "resume", in)
 }
 
-// PauseTriggers pauses the active schedules that match a filter, or counts them. Repeat it with the same request id while it
+// PauseTriggers pauses the schedules that match a filter, or counts them. Repeat it with the same request id while it
 // matches more than it changes and has no Refusal: see WithRequestID.
 //
 // A filter that is "" or nil is not set, and so widens the change: see "Filters of bulk changes" in the package comment.

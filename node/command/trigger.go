@@ -283,6 +283,16 @@ func (c PauseTrigger) decide(state *projection.State) ([]eventlog.Event, error) 
 	return s.events, nil
 }
 
+// Prolongs reports whether a trigger would otherwise be active at some time during this pause.
+func (c PauseTrigger) Prolongs(t *projection.Trigger) bool {
+	if bool(t.Active) || t.PausedUntil == 0 {
+		return bool(t.Active)
+	}
+
+	until, err := c.end(t)
+	return err != nil || until == 0 || until > t.PausedUntil // decide reports the error
+}
+
 // end reads Until. It is 0 for a pause without an end.
 func (c PauseTrigger) end(t *projection.Trigger) (eventlog.Time, error) {
 	if c.Until == "" {

@@ -100,6 +100,17 @@ func (c Create) saveAgain(state *projection.State, t *projection.Trigger) ([]eve
 	return Update{By: c.By, Entity: c.Entity, ID: c.ID, Run: c.Run}.changeTrigger(state, t, old, next)
 }
 
+// IsTargetOf reports whether the references of a request name the function or the automation of a trigger.
+func IsTargetOf(state *projection.State, t *projection.Trigger, function, automation api.RefInput) bool {
+	if t.Automation.ID != "" {
+		a := state.AutomationByRef(automation.IDOrName, automation.IsID)
+		return a != nil && a.ID == t.Automation.ID
+	}
+
+	f := sentFunction(state, eventlog.Ref{Name: function.IDOrName}) // which also finds an id
+	return f != nil && f.ID == t.Function.ID
+}
+
 // triggerReplacement is the trigger with the fields of the request. It keeps what Belfry has derived. It also keeps the pause and
 // the user, unless the request names them.
 func (c Create) triggerReplacement(state *projection.State, t *projection.Trigger, old *triggerDraft) (*triggerDraft, error) {

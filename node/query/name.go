@@ -41,8 +41,7 @@ func (rd *Reader) IDByName(ctx context.Context, by Caller, field string, entity 
 			err = rd.explainUnstarted(ctx, by, field, name)
 		}
 	case eventlog.EntityTrigger:
-		named := func(t *projection.Trigger) bool { return t.Name == name }
-		found, err = scanTriggers(ctx, rd, by, projection.Cursor{}, 2, named, func(t *projection.Trigger, _ *projection.State) string { return t.ID })
+		found, err = rd.triggersNamed(ctx, by, name)
 	default:
 		err = rd.Read(ctx, by, func(st *projection.State) {
 			found = nil // a view may be called again

@@ -36,6 +36,20 @@ func (rd *Reader) triggerByKey(ctx context.Context, by Caller, key string) (stri
 	return "", api.Errorf(api.NotFound, "key", "there is no schedule with the key %q: see trigger.list", key)
 }
 
+// triggersNamed returns the ids of at most two triggers with a name. Those with a key count only if there is no other: they
+// have their function's name by default, so a customer's save would otherwise make the name of a team's schedule ambiguous.
+func (rd *Reader) triggersNamed(ctx context.Context, by Caller, name string) ([]string, error) {
+	scan := func(hasKey bool) ([]string, error) {
+		named := func(t *projection.Trigger) bool { return t.Name == name && (t.Key != "") == hasKey }
+		return scanTriggers(ctx, rd, by, projection.Cursor{}, 2, named, func(t *projection.Trigger, _ *projection.State) string { return t.ID })
+	}
+
+	if ids, err := scan(false); len(ids) > 0 || err != nil {
+		return ids, err
+	}
+	return scan(true)
+}
+
 // withKeyAndData narrows a filter of triggers by key and where. Both need a role that sees contents.
 func (rd *Reader) withKeyAndData(ctx context.Context, by Caller, in api.TriggerList, others func(*projection.Trigger) bool) (func(*projection.Trigger) bool, error) {
 	if in.Key != "" {

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"fmt"
 	"strings"
 
@@ -118,6 +119,9 @@ func (ch *changer) encrypt(ctx context.Context, in *intake.Intake, e entrance, r
 
 // storedData returns what a request edits. It is zero for an unknown record, which the handler reports.
 func (ch *changer) storedData(ctx context.Context, r *request, entity eventlog.Entity) (stored intake.Stored, err error) {
+	if r.verb == "trigger.create" {
+		return ch.savedData(r)
+	}
 	if entity == "" {
 		return ch.copiedData(ctx, r)
 	}
@@ -138,6 +142,29 @@ func (ch *changer) storedData(ctx context.Context, r *request, entity eventlog.E
 
 	stored = storedOfJob(&job)
 	stored.Key, _ = r.body.Text("key") // it has selected the run
+	return stored, err
+}
+
+// savedData returns the data of the schedule that a create saves again. It is zero if the request names another function or
+// automation, which the handler refuses.
+func (ch *changer) savedData(r *request) (stored intake.Stored, err error) {
+	key, _ := r.body.Text("key")
+	if key == "" || !r.body.Has("data") {
+		return stored, nil
+	}
+
+	var named struct {
+		Function   api.RefInput `json:"function"`
+		Automation api.RefInput `json:"automation"`
+	}
+	_ = json.Unmarshal(r.body.JSON, &named) // the handler refuses a wrong reference
+
+	id := api.TriggerID(key)
+	err = ch.scheduler.Look(func(st *projection.State) {
+		if t := st.Trigger(id); t != nil && command.IsTargetOf(st, t, named.Function, named.Automation) {
+			stored = storedIn(st, eventlog.EntityTrigger, id)
+		}
+	})
 	return stored, err
 }
 

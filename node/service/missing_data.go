@@ -114,11 +114,19 @@ func (h *functions) brokenItemsNote(ctx context.Context, r *request, f *api.Func
 	return example
 }
 
+// scheduleInNote adds the id of a schedule with a key, since many of those share their name.
+func scheduleInNote(t *projection.Trigger) string {
+	if t.Key != "" {
+		return fmt.Sprintf("the schedule %q (%s)", t.Name, t.ID)
+	}
+	return fmt.Sprintf("the schedule %q", t.Name)
+}
+
 // usesOf lists the triggers, rules and steps that give data to a function or an automation.
 func usesOf(st *projection.State, target string) (uses []dataUse) {
 	st.Triggers(func(t *projection.Trigger) bool {
 		if t.Target() == target {
-			uses = append(uses, dataUse{name: fmt.Sprintf("the schedule %q", t.Name), data: t.Data, applied: t.Applied})
+			uses = append(uses, dataUse{name: scheduleInNote(t), data: t.Data, applied: t.Applied})
 		}
 		return true
 	})

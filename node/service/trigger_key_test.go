@@ -68,12 +68,35 @@ func TestAScheduleIsSavedUnderItsKey(t *testing.T) {
 			trigger.get {"key":"c/1"} => not_found key
 			trigger.ledger {"key":"c/1"} => {"trigger":{"id":"$t"}}
 			` + daily,
+		"a name prefers the schedule without a key": daily + `trigger.get {"name":"hello"} => {"id":"$t"}
+			trigger.create {"key":"c/2","function":"hello","cron_schedule":"@daily"}
+			trigger.get {"name":"hello"} => ambiguous name
+			trigger.create {"name":"hello","function":"hello","cron_schedule":"@daily"} => {"id":"$plain"}
+			trigger.pause {"id":"hello"} => {"id":"$plain"}`,
+		"a note tells namesakes apart": daily + story(`function.update {"id":"hello","code":"def execute(current_user, c, **kwargs): pass"} => `+
+			`{"note":"the function hello needs \"c\": add that to the data of the schedule \"hello\" (`+api.TriggerID("c/1")+`), or its runs fail"}`),
 		"a viewer sees no key": daily + `user.set_role {"id":"bob","role":"viewer"}
 			bob:trigger.list {} => {"records":[{"name":"hello","key":null}]}
 			bob:trigger.get {"key":"c/1"} => forbidden key
 			bob:trigger.get {"key":"c/2"} => forbidden key
 			bob:trigger.count {"key":"c/*"} => forbidden key
 			bob:trigger.list {"where":{"a":1}} => forbidden where`,
+	})
+}
+
+func TestASavedScheduleKeepsItsMaskedValues(t *testing.T) {
+	const save = `trigger.create {"key":"c/1","function":"reset","again":"replace","cron_schedule":"@yearly"`
+
+	withSecretStory(t, func(s *secretStory) {
+		s.tell(save + `,"data":{"code":"CODE","k":"KEY"}}
+			` + save + `,"data":{"code":"***","k":"***"}} => ={"revision":1}
+			` + save + `,"data":{"code":"***","k":"***","n":1}} => {"revision":2}
+			trigger.run {"key":"c/1"} => {"id":"$kept"}
+			` + save + `,"data":{"code":"***1"}} => invalid data.code
+			trigger.create {"key":"c/1","function":"hello","again":"replace","cron_schedule":"@yearly","data":{"code":"***1"}} => already_exists key
+			` + save + `} => {"data":{"code":null}}`)
+
+		s.wantData("$kept", `{"code":"CODE","k":"KEY","n":1}`)
 	})
 }
 
@@ -99,6 +122,12 @@ func TestTheSchedulesOfACustomerAreChangedTogether(t *testing.T) {
 			trigger.get {"key":"c/4/b"} => {"pause_reason":"unpaid","paused_until":"2000-02-01…"}
 			trigger.resume_many {"where":{"customer":4}} => {"matched":2,"changed":2}
 			trigger.count {"active":true} => {"count":4}`,
+		"a pause is prolonged, and never shortened": customers + `trigger.pause {"key":"c/4/a","until":"2000-02-01"}
+			trigger.pause_many {"key":"c/4/a","until":"2000-01-20"} => ={"matched":0}
+			trigger.pause_many {"key":"c/4/a","until":"2000-03-01"} => {"matched":1,"changed":1}
+			trigger.pause_many {"key":"c/4/a","until":"2000-03-01"} => ={"matched":0}
+			trigger.pause_many {"key":"c/4/*","reason":"unpaid"} => {"matched":2,"changed":2}
+			trigger.get {"key":"c/4/a"} => {"active":false,"pause_reason":"unpaid","paused_until":null}`,
 		"a deletion counts no canceled run": customers + `function.pause {"id":"hello"}
 			trigger.run {"key":"c/4/a"} => {"id":"$run"}
 			trigger.delete_many#d {"key":"c/4/*"} => {"matched":2,"changed":2}

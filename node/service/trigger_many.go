@@ -11,13 +11,14 @@ import (
 )
 
 func (h *triggers) pauseMany(ctx context.Context, r *request, in api.PauseTriggers) (any, error) {
-	if _, err := command.NewPauseTrigger(h.changer.by(r), api.Pause{Reason: in.Reason}); err != nil {
+	pause, err := command.NewPauseTrigger(h.changer.by(r), api.Pause{Reason: in.Reason, Until: in.Until})
+	if err != nil {
 		return nil, err
 	}
 
 	return h.changeMany(ctx, r, in.DryRun, &triggerChange{
 		filter:  in.TriggerList,
-		applies: func(t *projection.Trigger) bool { return bool(t.Active) },
+		applies: pause.Prolongs,
 		command: func(of query.Selected) command.Command {
 			return command.PauseTrigger{By: h.changer.by(r), ID: of.ID, IfRevision: &of.Revision, Reason: in.Reason, Until: in.Until}
 		},

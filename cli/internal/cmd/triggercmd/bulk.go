@@ -25,7 +25,7 @@ func pauseTriggers() cmdkit.Command {
 	until := crud.UntilFlag(&in.Until, "in each schedule's time zone unless it has an offset")
 
 	return bulkChange{
-		verb: "pause", usage: "pause all active schedules that match a filter", flags: bind.Flags{until, bind.Reason(&in.Reason)},
+		verb: "pause", usage: "pause all schedules that match a filter", flags: bind.Flags{until, bind.Reason(&in.Reason)},
 		request: &in, filter: &in.TriggerList, dryRun: &in.DryRun,
 	}.command()
 }

@@ -668,7 +668,7 @@ class TriggerOperations:
         project: _String = ...,
         request_id: str | None = ...,
     ) -> ChangedTriggers:
-        """Pauses all active schedules that match the filters.
+        """Pauses all schedules that match the filters.
 
         Args:
             strong: makes the read linearizable, even during a network partition
@@ -4542,7 +4542,7 @@ class AsyncTriggerOperations:
         project: _String = ...,
         request_id: str | None = ...,
     ) -> ChangedTriggers:
-        """Pauses all active schedules that match the filters.
+        """Pauses all schedules that match the filters.
 
         Args:
             strong: makes the read linearizable, even during a network partition
