@@ -23,6 +23,8 @@ type triggerPause struct {
 
 // triggerDelete is the request to delete a schedule.
 type triggerDelete struct {
-	plannedDelete
-	Key string `json:"key,omitzero"` // in place of ID
+	Delete
+	Key    string   `json:"key,omitzero"`     // in place of ID
+	DryRun bool     `json:"dry_run,omitzero"` // checks the request, and stores nothing
+	Assume []string `json:"assume,omitzero"`  // ids of functions, automations and calendars that a dry run treats as existing
 }

@@ -88,7 +88,7 @@ func TestARefusedSendCreatesNoFunction(t *testing.T) {
 		}
 
 		scoped := h.newItem("a", "good", 0)
-		scoped.Functions = &[]string{"other"}
+		scoped.Scope.Functions = &[]string{"other"}
 		if err := h.refusalOf(scoped); !api.Is(err, api.Forbidden) {
 			t.Errorf("a token for another function: got %v, want forbidden", err)
 		}
@@ -170,4 +170,40 @@ func TestAnOutboxSendsANewTaskAsTheUserWhoApplies(t *testing.T) {
 		}
 		h.judge()
 	})
+}
+
+func TestALaterRowOfAnotherTaskNeverDropsARefusedRowSilently(t *testing.T) {
+	const refused, later = "sci_refused0123456789a", "sci_later0123456789abc"
+	for _, c := range []struct {
+		task, again  string
+		stays, warns bool
+	}{
+		{task: "mail", again: "follow"},
+		{task: "text", again: "replace", warns: true},
+		{task: "text", again: "follow", stays: true},
+	} {
+		withScheduler(t, func(t *testing.T, h *harness) {
+			h.createTasks("mail", "text")
+			row := func(id, task, again, replacedBy string) command.Command {
+				item := fmt.Sprintf(`{"name":"n","function":%q,"after":"1d","key":"k","again":%q}`, task, again)
+				return command.NewOutboxItem(h.by(eventlog.System), wire.OutboxRow{ID: id, Item: item, ReplacedBy: replacedBy})
+			}
+			h.do(row(later, c.task, c.again, ""))
+
+			answer, err := h.Do(t.Context(), scheduler.Request{Commands: []command.Command{row(refused, "mail", "follow", later)}})
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			got := answer.Results[0]
+			if api.Is(got.Err, api.AlreadyExists) != c.stays || strings.Contains(got.Warning, `"mail" had the key, and "text"`) != c.warns {
+				t.Errorf("%+v: the row has the error %v and the warning %q", c, got.Err, got.Warning)
+			}
+			h.see(func(s *projection.State) {
+				if job := s.Job(refused); (job == nil) != c.stays || job != nil && job.Status != projection.Canceled || s.Job(later).Status != projection.Queued {
+					t.Errorf("%+v: the refused row has become %+v, and the later one %+v", c, job, s.Job(later))
+				}
+			})
+		})
+	}
 }

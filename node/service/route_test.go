@@ -236,7 +236,7 @@ var (
 	sizes = regexp.MustCompile(`"(disk_)?bytes":[0-9]+`)
 	ulids = regexp.MustCompile(`[0-9A-HJKMNP-TV-Z]{26}`)
 	// tokenRandoms are tokens and their ids.
-	tokenRandoms = regexp.MustCompile(`belfry_ann_\w+|"id":"[0-9a-f]{12}"`)
+	tokenRandoms = regexp.MustCompile(`belfry_ann_\w+|_INBOX_ann\.[0-9a-f]{12}|"id":"[0-9a-f]{12}"`)
 	// hookRandoms are the random parts of the URLs of hooks.
 	hookRandoms = regexp.MustCompile(`("/hooks/hok_[^_"]+_)\w+`)
 )

@@ -154,8 +154,8 @@ func TestBadInput(t *testing.T) {
 		{"admin.user.delete", `{"id":"bob"}`, "not_found"}, {"admin.user.get", `{"id":"bob"}`, "not_found"},
 
 		// Items.
-		{"admin.item.create", `{"run_date_time":"2100-01-01T00:00:00Z","function":"f"}`, "invalid"},
-		{"admin.item.create", `{"name":"i","function":"f"}`, "invalid"},
+		{"admin.item.create", `{"name":"","run_date_time":"2100-01-01T00:00:00Z","function":"f"}`, "invalid"},
+		{"admin.item.create", `{"name":"i","function":"f","run_date_time":null}`, "invalid"},
 		{"admin.item.create", `{"name":"i","run_date_time":"2100-01-01T00:00:00Z"}`, "invalid"},
 		{"admin.item.create", newItem(`,"automation":"a"`), "invalid"},
 		{"admin.item.create", `{"name":"i","run_date_time":"2100-01-01T00:00:00Z","automation":"a"}`, "not_found"},

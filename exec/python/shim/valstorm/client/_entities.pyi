@@ -602,9 +602,9 @@ class TriggerOperations:
     def delete(
         self, id: _String = ..., *,
         if_revision: int | None = ...,
+        key: _String = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
-        key: _String = ...,
         project: _String = ...,
         request_id: str | None = ...,
     ) -> Deleted:
@@ -613,9 +613,9 @@ class TriggerOperations:
         Args:
             id: the id or the name of the schedule
             if_revision: refuses the request if the record has changed since this revision
+            key: in place of `id`
             dry_run: checks the request, and stores nothing
             assume: ids of functions, automations and calendars that a dry run treats as existing
-            key: in place of `id`
             project: limits the request to this project
         """
     def pause(
@@ -4476,9 +4476,9 @@ class AsyncTriggerOperations:
     async def delete(
         self, id: _String = ..., *,
         if_revision: int | None = ...,
+        key: _String = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
-        key: _String = ...,
         project: _String = ...,
         request_id: str | None = ...,
     ) -> Deleted:
@@ -4487,9 +4487,9 @@ class AsyncTriggerOperations:
         Args:
             id: the id or the name of the schedule
             if_revision: refuses the request if the record has changed since this revision
+            key: in place of `id`
             dry_run: checks the request, and stores nothing
             assume: ids of functions, automations and calendars that a dry run treats as existing
-            key: in place of `id`
             project: limits the request to this project
         """
     async def pause(
