@@ -43,8 +43,8 @@ type Effect struct {
 	Until Time `json:"until,omitzero"`
 	// Times is set if the failure stands for several events, whose items had no room in the commit.
 	Times int `json:"times,omitzero"`
-	// Warning says that the rule has kept or replaced a job of another function. In release 0.7.0, it names the fields that a
-	// rule has passed on with *** in place of a secret.
+	// Warning names both functions if the rule has kept or replaced a job of another one. In release 0.7.0, it names the fields
+	// that a rule has passed on with *** in place of a secret.
 	Warning string `json:"warning,omitzero"`
 }
 

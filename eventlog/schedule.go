@@ -27,7 +27,7 @@ type ScheduleRefusal struct {
 type ScheduleAnswered struct {
 	RunAttempt
 	Answer ScheduleAnswer `json:"answer"`
-	// Warning says that the item of the answer has another function than the one that the code asked for.
+	// Warning names both functions if the item of the answer has another one than the code asked for.
 	Warning string `json:"warning,omitzero"`
 }
 

@@ -112,7 +112,8 @@ var operations = []Operation{
 		requires("time"),
 
 	row[ItemInput, Item]("item.create", editor, waits|scoped,
-		"Schedules one run of a function or an automation."),
+		"Schedules one run of a function or an automation.").
+		notNull("name"),
 	row[ItemsInput, ItemResults]("item.create_many", editor, scoped,
 		"Schedules many items, and returns a record or an error for each."),
 	row[ItemsReplace, ItemResults]("item.replace_many", editor, scoped,

@@ -31,7 +31,7 @@ def runs(belfry: Client) -> Run:
 
 def items(belfry: Client, status: str) -> list[Item]:
     tomorrow = datetime.now(timezone.utc) + timedelta(days=1)
-    item = belfry.item.create(name="a", function="triple", run_date_time=tomorrow, key=uuid4(), data={"n": 1})
+    item = belfry.item.create(function="triple", run_date_time=tomorrow, key=uuid4(), data={"n": 1})
     belfry.item.update_many(ids=(item["id"],), set={"by": timedelta(hours=1)})
 
     many = [{"name": name, "function": item["function"], "after": "2 days", "data": {"n": 1}} for name in "bc"]
@@ -71,7 +71,7 @@ async def correct(run: Run, operation: Literal["run.list", "item.list"]) -> None
 async def mistakes(belfry: Client, other: AsyncClient) -> None:
     """Never runs."""
     belfry.item.create(name="a", functoin="triple")  # type: ignore[call-arg]
-    belfry.item.create(function="triple")  # type: ignore[call-arg]
+    belfry.function.create(code="pass")  # type: ignore[call-arg]
     belfry.item.create(name="a", priority="high")  # type: ignore[arg-type]
     belfry.item.craete(name="a")  # type: ignore[attr-defined]
     belfry.itme.create(name="a")  # type: ignore[attr-defined]

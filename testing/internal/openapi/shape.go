@@ -85,7 +85,7 @@ func (c *components) fieldShape(f field, d direction) *schema {
 	case "AuditPage.events":
 		return c.of(reflect.TypeFor[[]api.Event](), d)
 	case "ItemsInput.items":
-		return described(listOf(ref("ItemCreateRequest")), "without `wait` and `project`; each succeeds or fails on its own, unless `stop_at_error` is set")
+		return described(listOf(ref("ItemCreateRequest")), "with a `name` and a time, and without `wait` and `project`; each succeeds or fails on its own, unless `stop_at_error` is set")
 	case "Messages.messages":
 		return described(listOf(ref("MessageSendRequest")), "each succeeds or fails on its own")
 	case "DeployChange.create", "DeployChange.update":

@@ -857,7 +857,7 @@ class TriggerOperations:
 class ItemOperations:
     def create(
         self, id: _String | None = ..., *,
-        name: _String | None = ...,
+        name: _String = ...,
         description: _String | None = ...,
         run_date_time: _Time | None = ...,
         time_zone: _String | None = ...,
@@ -914,7 +914,7 @@ class ItemOperations:
         """Schedules many items, and returns a record or an error for each.
 
         Args:
-            items: without `wait` and `project`; each succeeds or fails on its own, unless `stop_at_error` is set
+            items: with a `name` and a time, and without `wait` and `project`; each succeeds or fails on its own, unless `stop_at_error` is set
             stop_at_error: stores no item after the first refused one, whose error is then the last of the results
             project: limits the request to this project
         """
@@ -4731,7 +4731,7 @@ class AsyncTriggerOperations:
 class AsyncItemOperations:
     async def create(
         self, id: _String | None = ..., *,
-        name: _String | None = ...,
+        name: _String = ...,
         description: _String | None = ...,
         run_date_time: _Time | None = ...,
         time_zone: _String | None = ...,
@@ -4788,7 +4788,7 @@ class AsyncItemOperations:
         """Schedules many items, and returns a record or an error for each.
 
         Args:
-            items: without `wait` and `project`; each succeeds or fails on its own, unless `stop_at_error` is set
+            items: with a `name` and a time, and without `wait` and `project`; each succeeds or fails on its own, unless `stop_at_error` is set
             stop_at_error: stores no item after the first refused one, whose error is then the last of the results
             project: limits the request to this project
         """

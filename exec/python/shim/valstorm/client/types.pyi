@@ -657,7 +657,7 @@ class Effect(TypedDict):
     times: NotRequired[int]
     """set if one failure stands for several events, whose items had no room in the commit"""
     warning: NotRequired[str]
-    """true if the rule has kept or replaced a job of another function. In release 0.7.0, it names the fields that a rule has passed on with *** in place of a secret"""
+    """names both functions if the rule has kept or replaced a job of another one. In release 0.7.0, it names the fields that a rule has passed on with *** in place of a secret"""
 
 class Erasure(TypedDict):
     """Erasure is how far an erasure has come."""
@@ -1499,7 +1499,7 @@ class ItemCreateRequest(TypedDict):
     """The request of `item.create`."""
     id: NotRequired[_String | None]
     """the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits"""
-    name: NotRequired[_String | None]
+    name: NotRequired[_String]
     """a name of at most 200 characters; it need not be unique. In `item.create`, it defaults to the name of the function"""
     description: NotRequired[_String | None]
     """a description for people, at most 10,000 characters"""
