@@ -16,7 +16,8 @@ type outboxItem struct {
 	By
 	id         string
 	replacedBy string
-	writtenBy  string // see writerOf
+	unreplaced Command // the same row without replacedBy, if it has one
+	writtenBy  string  // see writerOf
 	create     Create
 	invalid    error // of the row
 }
@@ -28,10 +29,13 @@ func NewOutboxItem(by By, row wire.OutboxRow) Command {
 	writtenBy := writerOf(body)
 
 	create, err := NewCreateOf(by, eventlog.EntityItem, body, row.ID)
+	create.StoresMerge = true
+
+	var unreplaced Command
 	if row.ReplacedBy != "" {
 		create.Item().Key = "" // the later row has it
+		unreplaced = NewOutboxItem(by, wire.OutboxRow{ID: row.ID, Item: row.Item})
 	}
-	create.StoresMerge = true
 
 	invalid := cmp.Or(
 		checkID(eventlog.PrefixItem, row.ID),
@@ -39,7 +43,7 @@ func NewOutboxItem(by By, row wire.OutboxRow) Command {
 		err,
 		must(create.ID == row.ID, api.Invalid, "id", "the item has another id than its row: leave it out"),
 	)
-	return outboxItem{By: by, id: row.ID, replacedBy: row.ReplacedBy, writtenBy: writtenBy, create: create, invalid: invalid}
+	return outboxItem{By: by, id: row.ID, replacedBy: row.ReplacedBy, unreplaced: unreplaced, writtenBy: writtenBy, create: create, invalid: invalid}
 }
 
 // writerOf returns the run that a row names as its writer, or "". It is within trace, since earlier leaders refuse a row with
@@ -73,6 +77,11 @@ func (c outboxItem) decide(state *projection.State) ([]eventlog.Event, error) {
 	}
 	c.create.User = user
 
+	clash, isRefused := c.collision(state)
+	if isRefused {
+		return c.unreplaced.decide(state)
+	}
+
 	if c.writtenBy != "" && state.Run(c.writtenBy) == nil { // it is pruned, or of another Belfry
 		c.writtenBy = ""
 	}
@@ -87,10 +96,31 @@ func (c outboxItem) decide(state *projection.State) ([]eventlog.Event, error) {
 
 	if err == nil && c.replacedBy != "" {
 		const revision = 2 // after the creation
-		canceled := &eventlog.Canceled{Reason: reasonReplacedBy + c.replacedBy}
+		canceled := &eventlog.Canceled{Reason: clash.cancelReason(c.replacedBy), Warning: clash.replacedWarning()}
 		events = append(events, c.create.event(eventlog.EntityItem, c.id, revision, canceled))
 	}
 	return events, err
+}
+
+// collision judges the replacement of the row as that of an item, since the relay compares only keys. The task must exist.
+func (c outboxItem) collision(state *projection.State) (clash *collision, isRefused bool) {
+	if c.replacedBy == "" {
+		return nil, false
+	}
+
+	later := state.Job(c.replacedBy)
+	if later == nil {
+		return nil, false
+	}
+
+	again := eventlog.AgainReplace
+	if later.Follows {
+		again = eventlog.AgainFollow
+	}
+
+	task := sentFunction(state, c.create.Item().Function)
+	clash = collisionOf(state, &projection.Job{ID: c.id, Target: task.ID}, later.Target)
+	return clash, clash.isRefused(again)
 }
 
 func (c outboxItem) user(state *projection.State) (string, error) {
