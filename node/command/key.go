@@ -76,7 +76,7 @@ func (by By) freeKey(state *projection.State, next keyed) (events []eventlog.Eve
 		case !next.again.Replaces():
 			return nil, "", next.taken(open, clash)
 		case open.Status != projection.Queued:
-			return nil, "", api.Errorf(api.IllegalTransition, "key", "%s has the key %s and is Processing: wait for its end, or stop it with run.cancel", open.RunID(), show(next.key))
+			return nil, "", next.running(open, clash)
 		default:
 			canceled := cancelOf(open, clash.cancelReason(next.id))
 			canceled.Warning = clash.replacedWarning()
@@ -99,16 +99,31 @@ func (k keyed) mergedBefore(state *projection.State) *projection.Job {
 	return job
 }
 
+func (k keyed) isItem() bool { return strings.HasPrefix(k.id, eventlog.PrefixItem) }
+
+// running is the error if the job to replace is Processing.
+func (k keyed) running(open *projection.Job, clash *collision) error {
+	advice := "wait for its end, or stop it with run.cancel"
+	if k.isItem() && clash == nil {
+		advice = `set again to "follow", ` + advice
+	}
+	return api.Errorf(api.IllegalTransition, "key", "%s has the key %s and is Processing: %s", open.RunID(), show(k.key), advice)
+}
+
 // taken is the error if an open job has the key, and stays.
 func (k keyed) taken(open *projection.Job, clash *collision) error {
-	if (open.Kind == projection.KindItem) != strings.HasPrefix(k.id, eventlog.PrefixItem) {
+	if (open.Kind == projection.KindItem) != k.isItem() {
 		if clash != nil {
 			return clash.refusal(k.key)
 		}
 		return api.Errorf(api.AlreadyExists, "key", `%s has the key %s: items and runs share keys, so choose another one, or set again to "replace"`, open.ID, show(k.key))
 	}
 	if differs := k.differs(open); k.again != eventlog.AgainKeep && len(differs) > 0 {
-		return api.Errorf(api.AlreadyExists, "key", `%s has the key %s and another %s: set again to "replace" or "keep", or choose another key`, open.ID, show(k.key), strings.Join(differs, ", "))
+		again := eventlog.AgainReplace
+		if k.isItem() && open.FirstClaimed != 0 {
+			again = eventlog.AgainFollow
+		}
+		return api.Errorf(api.AlreadyExists, "key", `%s has the key %s and another %s: set again to %q or "keep", or choose another key`, open.ID, show(k.key), strings.Join(differs, ", "), again)
 	}
 	return &ExistingError{ID: open.ID, Warning: clash.keptWarning()}
 }

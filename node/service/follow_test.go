@@ -164,3 +164,17 @@ func TestFollowReplacesWhatHasNotBegun(t *testing.T) {
 			rule.create {"name":"r","subject":"s","function":"hello","key":"k","again":"follow"} => invalid again`,
 	})
 }
+
+func TestTheRefusalOfARunningJobsKeyRecommendsFollow(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		const changed = `{"function":"hello","key":"k","data":{"version":2}`
+		first := c.must("a", "item.create", "", `{"function":"hello","key":"k"}`)
+		c.wantRefusal("item.create", changed+`}`, api.AlreadyExists, "key", `set again to "replace" or "keep"`)
+
+		c.beginAttempt(first)
+
+		c.wantRefusal("item.create", changed+`}`, api.AlreadyExists, "key", `set again to "follow" or "keep"`)
+		c.wantRefusal("item.create", changed+`,"again":"replace"}`, api.IllegalTransition, "key", `set again to "follow"`)
+		c.wantRefusal("function.run", `{"id":"hello","key":"k","again":"replace"}`, api.IllegalTransition, "key", "Processing: wait for its end")
+	})
+}
