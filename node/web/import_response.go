@@ -76,21 +76,32 @@ func previewOf(p plannedImport, err error) importPreview {
 
 // importProgress is a line of the response to an import. Only the last one has Ended.
 type importProgress struct {
-	Tally   reconcile.Tally `json:"tally"`
-	Left    int             `json:"left"`    // rows
-	Refused []importedRow   `json:"refused"` // since the line before
-	Ended   bool            `json:"ended,omitzero"`
-	Error   *api.Error      `json:"error,omitzero"`
+	Tally    reconcile.Tally `json:"tally"`
+	Left     int             `json:"left"`     // rows
+	Refused  []importedRow   `json:"refused"`  // since the line before
+	Warnings []rowWarning    `json:"warnings"` // likewise
+	Ended    bool            `json:"ended,omitzero"`
+	Error    *api.Error      `json:"error,omitzero"`
+}
+
+// rowWarning says that a job of another function had the key of a row.
+type rowWarning struct {
+	Line int    `json:"line"`
+	Text string `json:"text"`
 }
 
 func (p *importProgress) add(results []reconcile.Result, tally reconcile.Tally) {
 	p.Tally = tally
 	p.Left -= len(results)
 	p.Refused = nil
+	p.Warnings = nil
 
 	for _, r := range results {
 		if r.State == reconcile.Refused {
 			p.Refused = append(p.Refused, importedRow{Line: r.Line, State: r.State, Refusal: r.Refusal})
+		}
+		if r.Record != nil && r.Record.Warning != "" {
+			p.Warnings = append(p.Warnings, rowWarning{Line: r.Line, Text: r.Record.Warning})
 		}
 	}
 }

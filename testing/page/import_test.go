@@ -78,6 +78,9 @@ func TestImportOfAppointmentsInTwoColumns(t *testing.T) {
 	p, c := startNode(t)
 	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("remind"), Code: new(remindCode)}))(t)
 
+	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("confirm"), Code: new(remindCode)}))(t)
+	must(c.Items().Create(patient(t), api.ItemInput{Function: &api.RefInput{IDOrName: "confirm"}, Key: new("visit/8"), After: new("1d")}))(t)
+
 	u := visit(t, p, "/items?import=1")
 	u.chooseFile("Nr;Date;Uhrzeit;E-Mail;Amount\n7;25.03.2099;9.30 Uhr;ann@example.com;1.200\n8;01.04.2099;16:15;bob@example.com;950\n")
 	u.choose("What runs", "remind")
@@ -90,13 +93,16 @@ func TestImportOfAppointmentsInTwoColumns(t *testing.T) {
 	u.fill("Offset", "1 day before")
 	u.choose("Add a value", "Key")
 	u.fill("Key", "visit/{{ Nr }}")
+	u.choose("Add a value", "If the key is taken")
+	u.fill("If the key is taken", "replace")
 	u.choose("Add a value", "Argument refund")
 	u.fill("Argument refund", "yes")
 	u.sees("visit/7", "true", "are read day first")
 	u.fitsAPhone("import-values")
 
 	u.click("Import 2 items")
-	u.sees("Imported 2 items.")
+	u.sees("Imported 2 items.", `Line 3: a job of "confirm" had the key, and "remind" has replaced it`)
+	u.screenshot("import-collision")
 
 	var got []string
 	for _, item := range must(c.Items().List(patient(t), api.ItemList{}))(t).Records {
