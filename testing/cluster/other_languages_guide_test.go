@@ -136,18 +136,14 @@ func TestTheGuideToJobsInOtherLanguages(t *testing.T) {
 	// 2. A cancel closes the connection, as a timeout does. The rerun has the same idempotency key.
 	keys := make(chan string, 2)
 	var requests, closed atomic.Int64
-	slow := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		_, _ = io.Copy(io.Discard, r.Body)
+	a.serveInvoices(func(r *http.Request) {
 		keys <- r.Header.Get("Idempotency-Key")
 		if requests.Add(1) == 1 {
 			<-r.Context().Done()
 			closed.Add(1)
 		}
-	}))
-	t.Cleanup(slow.Close)
-	t.Cleanup(slow.CloseClientConnections)
+	})
 
-	a.run("echo " + slow.URL + " | belfry secret set INVOICE_URL")
 	run := regexp.MustCompile(`run_\w+`).FindString(a.run("belfry function run invoice"))
 	wait.Until(t, "the service has the job", func() bool { return requests.Load() == 1 })
 	a.run("belfry run cancel " + run)
@@ -157,4 +153,68 @@ func TestTheGuideToJobsInOtherLanguages(t *testing.T) {
 	if first, second := <-keys, <-keys; first == "" || first != second {
 		t.Errorf("the run has the key %q, and its rerun %q", first, second)
 	}
+
+	// 3. Limits and timeouts apply.
+	a.checkConcurrency()
+	a.checkTimeout()
+}
+
+// serveInvoices gives the function invoice another service.
+func (a *serviceAuthor) serveInvoices(handle func(r *http.Request)) {
+	a.t.Helper()
+	service := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		_, _ = io.Copy(io.Discard, r.Body)
+		handle(r)
+	}))
+	a.t.Cleanup(service.Close)
+	a.t.Cleanup(service.CloseClientConnections)
+
+	a.run("echo " + service.URL + " | belfry secret set INVOICE_URL")
+}
+
+func (a *serviceAuthor) checkConcurrency() {
+	a.t.Helper()
+	const jobs, limit = 6, 2
+
+	var arrived, open atomic.Int64
+	finish := make(chan struct{}, jobs)
+	a.serveInvoices(func(r *http.Request) {
+		if n := open.Add(1); n > limit {
+			a.t.Errorf("the service has %d jobs at once, want at most %d", n, limit)
+		}
+		defer open.Add(-1)
+
+		arrived.Add(1)
+		select {
+		case <-finish:
+		case <-r.Context().Done():
+		}
+	})
+
+	a.run(fmt.Sprint("belfry limit create --name invoices --function invoice --concurrency ", limit))
+	a.run(strings.Repeat("belfry item create --function invoice\n", jobs))
+
+	for finished := range int64(jobs) {
+		wait.Until(a.t, "the service has as many jobs as the limit allows", func() bool { return arrived.Load() >= min(finished+limit, jobs) })
+		finish <- struct{}{}
+	}
+	wait.Until(a.t, "all jobs are completed", func() bool {
+		return strings.TrimSpace(a.run("belfry item count --status completed")) == fmt.Sprint(jobs)
+	})
+}
+
+func (a *serviceAuthor) checkTimeout() {
+	a.t.Helper()
+	var open atomic.Int64
+	a.serveInvoices(func(r *http.Request) {
+		open.Add(1)
+		defer open.Add(-1)
+		<-r.Context().Done()
+	})
+
+	a.run("belfry function update invoice --timeout 1s --retry 1")
+	if out, failed := a.enter(a.terminal, "belfry function run invoice --wait"); !failed || !strings.Contains(strings.ToLower(out), "timeout") {
+		a.t.Errorf("a job that gets no response ends with %s, want a timeout", out)
+	}
+	wait.Until(a.t, "the connection is closed", func() bool { return open.Load() == 0 })
 }
