@@ -41,7 +41,7 @@ const rememberedFor = (10*60 - 10) * 1000
 
 // judge judges L2 by the log alone. No event is there twice, and one request id stands
 // for one request of a caller, whose events are in one commit. A request that cancels or moves
-// many items or runs, or repeats many runs, may need several commits, but concerns each one once.
+// many items or runs, repeats many runs or changes many triggers, may need several commits, but concerns each one once.
 func (r *requests) judge(e *Event) {
 	id := maphash.String(r.seed, e.ID)
 	if _, twice := r.ids[id]; twice {
@@ -69,6 +69,8 @@ func (r *requests) judge(e *Event) {
 		index = e.Subject
 	} else if e.verb == "cancel_requested" { // the same request cancels it later
 		index = e.verb + e.Subject
+	} else if e.mayBeOfManyTriggers() {
+		index += e.Subject
 	}
 	k := r.hash(e.Actor, e.Cause, index, e.CauseDigest)
 	if e.CauseDigest == "" && e.Cause[0] != generated {
@@ -105,6 +107,15 @@ func (r *requests) judgeSame(e *Event, now int64) {
 		r.findings.fail("L2", e.place(), "%s of %s at %d is of another request than what was carried out under the id %s before", e.Type, e.Subject, e.Seq, e.Cause)
 	}
 	r.last[k] = lastRequest{digest, now}
+}
+
+// mayBeOfManyTriggers reports whether a bulk change of triggers can write the event.
+func (e *Event) mayBeOfManyTriggers() bool {
+	switch e.Type {
+	case "belfry.trigger.paused", "belfry.trigger.resumed", "belfry.trigger.deleted", "belfry.trigger.skipped", "belfry.trigger.backfill_ended":
+		return true
+	}
+	return false
 }
 
 // onlyMoves reports whether an event gives an item another time, and changes nothing else that is

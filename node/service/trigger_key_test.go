@@ -157,7 +157,10 @@ func TestABulkChangeOfSchedulesTakesSeveralTurns(t *testing.T) {
 			c.must("a", "trigger.create", "", fmt.Sprintf(`{"key":"c/%d","function":"hello","cron_schedule":"@yearly"}`, n))
 		}
 
-		c.tellLine(fmt.Sprintf(`trigger.delete_many {"key":"c/*"} => {"matched":%d,"changed":%[1]d}`, schedules), nil)
+		for _, verb := range []string{"pause", "resume", "delete"} {
+			c.tellLine(fmt.Sprintf(`trigger.%s_many#%[1]s {"key":"c/*"} => {"matched":%d,"changed":%[2]d}`, verb, schedules), nil)
+		}
 		c.tellLine(`trigger.count {} => {"count":0}`, nil)
+		c.checkLog()
 	})
 }
