@@ -113,6 +113,11 @@ func clientControls() []control {
 			e := g.add("A", "user.created", "bob2", 9.3, fields{"name": "Bob again"})
 			e.envelope["actor"], e.envelope["cause"] = "admin", g.ops[2].Request
 		}},
+		{"L2", "a request that pauses one schedule twice", func(g *validLog) {
+			again := g.moveAfter(g.add("B", "trigger.paused", "sts_1", 4.5, fields{}), g.find("trigger.paused", 0))
+			again.envelope["actor"] = "admin"
+			again.envelope["cause"] = g.find("trigger.paused", 0).envelope["cause"]
+		}},
 		{"L2", "another request under the same request id", func(g *validLog) {
 			g.find("user.created", 1).envelope["causedigest"] = "one"
 			e := g.add("A", "user.updated", "bob", 9.3, fields{"name": "Robert"})
