@@ -56,6 +56,8 @@ func (rd *Reader) IDByName(ctx context.Context, by Caller, field string, entity 
 	case len(found) == 0 && mayBeTitle(entity, name):
 		const format = "there is no %s named %q%s: see %[4]s.list, and give the id in place of a title"
 		return "", api.Errorf(api.NotFound, field, format, entity.Noun(), name, rd.beginning().orEnded(entity), entity)
+	case len(found) == 0 && mayBeKey(entity, name):
+		return "", api.Errorf(api.NotFound, field, "there is no schedule named %q: if that is its key, give it as key, or use the id from trigger.list", name)
 	case len(found) == 0:
 		return "", api.Errorf(api.NotFound, field, "there is no %s named %q%s: see %s.list", entity.Noun(), name, rd.beginning().orEnded(entity), entity)
 	case len(found) == 1:
@@ -78,6 +80,11 @@ func (rd *Reader) isItem(ctx context.Context, by Caller, text string) (exists bo
 func mayBeTitle(entity eventlog.Entity, name string) bool {
 	isJob := entity == eventlog.EntityItem || entity == eventlog.EntityRun
 	return isJob && strings.ContainsAny(name, ".(")
+}
+
+// mayBeKey says whether the name of a schedule looks like a key, such as customer/4. It only chooses the advice in an error.
+func mayBeKey(entity eventlog.Entity, name string) bool {
+	return entity == eventlog.EntityTrigger && strings.Contains(name, "/")
 }
 
 // jobsNamed finds two items or runs with a name. Names are often reused, so open ones win over those that have ended.

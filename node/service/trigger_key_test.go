@@ -2,6 +2,7 @@ package service
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"testing/synctest"
 
@@ -162,5 +163,17 @@ func TestABulkChangeOfSchedulesTakesSeveralTurns(t *testing.T) {
 		}
 		c.tellLine(`trigger.count {} => {"count":0}`, nil)
 		c.checkLog()
+	})
+}
+
+func TestAKeyInPlaceOfANameGetsAdvice(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, "a")
+		defer c.stop()
+
+		_, _, err := c.nodes["a"].Ask(t.Context(), "trigger.pause", "admin", "", []byte(`{"id":"customer/4"}`))
+		if !api.Is(err, api.NotFound) || !strings.Contains(err.Error(), "if that is its key") {
+			t.Errorf("got %v, want not_found with advice about the key", err)
+		}
 	})
 }
