@@ -20,6 +20,7 @@ type TimelineView struct {
 	Until  eventlog.Time `json:"until"`   // the end of the period
 	StepMS int64         `json:"step_ms"` // the length of an interval, in milliseconds
 	// Rows are the rows: first those with a run that is in progress or has failed, then those that start next.
+	// Other schedules with a key come last.
 	Rows []TimelineRow `json:"rows"`
 	More int           `json:"more"` // how many rows are left out
 
@@ -44,17 +45,18 @@ type TimelineView struct {
 
 // TimelineRow is a schedule, or a function or an automation with its items and calls.
 type TimelineRow struct {
-	Trigger    eventlog.Ref      `json:"trigger,omitzero"`    // the schedule of the row
-	Function   eventlog.Ref      `json:"function,omitzero"`   // the function of the row
-	Automation eventlog.Ref      `json:"automation,omitzero"` // the automation of the row
-	Past       []TimelineRuns    `json:"past"`                // the runs that have ended, by interval
-	Running    []TimelineRunning `json:"running"`             // the runs in progress: at most TimelineRunningMax, the newest first
-	Waiting    int               `json:"waiting,omitzero"`    // how many runs wait in a step; they are not among Future
-	Future     []TimelineStarts  `json:"future"`              // the starts to come, by interval
-	Next       eventlog.Time     `json:"next,omitzero"`       // the next start, which may be after the period
-	BuiltIn    bool              `json:"built_in,omitzero"`   // the row is that of a built-in task, or of its schedule
-	Late       int               `json:"late,omitzero"`       // how many runs and items are due or blocked; they are also among Future or Waiting
-	LateSince  eventlog.Time     `json:"late_since,omitzero"` // since when the oldest of these has been due
+	Trigger    eventlog.Ref      `json:"trigger,omitzero"`     // the schedule of the row
+	TriggerKey string            `json:"trigger_key,omitzero"` // the key of that schedule
+	Function   eventlog.Ref      `json:"function,omitzero"`    // the function of the row
+	Automation eventlog.Ref      `json:"automation,omitzero"`  // the automation of the row
+	Past       []TimelineRuns    `json:"past"`                 // the runs that have ended, by interval
+	Running    []TimelineRunning `json:"running"`              // the runs in progress: at most TimelineRunningMax, the newest first
+	Waiting    int               `json:"waiting,omitzero"`     // how many runs wait in a step; they are not among Future
+	Future     []TimelineStarts  `json:"future"`               // the starts to come, by interval
+	Next       eventlog.Time     `json:"next,omitzero"`        // the next start, which may be after the period
+	BuiltIn    bool              `json:"built_in,omitzero"`    // the row is that of a built-in task, or of its schedule
+	Late       int               `json:"late,omitzero"`        // how many runs and items are due or blocked; they are also among Future or Waiting
+	LateSince  eventlog.Time     `json:"late_since,omitzero"`  // since when the oldest of these has been due
 }
 
 // TimelineRuns are the runs that failed in an interval, and the other ended runs that were created in it.

@@ -31,6 +31,7 @@ type timelineRow struct {
 	api.TimelineRow
 	starts []api.TimelineStarts // by step, from now on; nil if there are none
 	urgent bool                 // a run goes on or has failed
+	keyed  bool                 // it is an active trigger with a key
 }
 
 // Timeline answers run.timeline.
@@ -62,6 +63,7 @@ func (rd *Reader) Timeline(ctx context.Context, by Caller, in api.Timeline) (any
 	}
 	for _, of := range active { // without the state's lock
 		row := t.row(of.ID)
+		row.keyed = of.Key != ""
 		row.Next = command.NextOccurrence(&of, rd.scheduler.Zone)
 		command.Steps(&of, rd.scheduler.Zone, t.begin(), t.Until, time.Duration(t.StepMS)*time.Millisecond, func(first eventlog.Time, count int) { t.due(row, first, count) })
 	}
@@ -322,10 +324,13 @@ func (t *timeline) addEnded(row *timelineRow, job *projection.Job, outcome proje
 }
 
 // rank orders rows: those with a run that goes on or has failed, then those that start again or wait.
+// Triggers with a key come last, since thousands of them would leave no room for other rows.
 func (r *timelineRow) rank() int {
 	switch {
 	case r.urgent:
 		return 0
+	case r.keyed:
+		return 3
 	case r.Next != 0, r.Waiting > 0:
 		return 1
 	}
@@ -355,7 +360,7 @@ func (t *timeline) choose(limit int) {
 	}
 }
 
-// name adds the names that the records have now, and marks the built-in ones.
+// name adds the names and keys that the records have now, and marks the built-in ones.
 func (t *timeline) name(st *projection.State) {
 	for n := range t.Rows {
 		row := &t.Rows[n]
@@ -369,6 +374,7 @@ func (t *timeline) name(st *projection.State) {
 
 		row.BuiltIn = title.IsBuiltIn(st.FunctionByRef(row.Function.ID, true))
 		if schedule := st.Trigger(row.Trigger.ID); schedule != nil {
+			row.TriggerKey = schedule.Key
 			row.BuiltIn = title.IsBuiltInSchedule(st.FunctionByRef(schedule.Target(), true))
 		}
 

@@ -20,6 +20,8 @@ func TestAScheduleIsSavedUnderItsKey(t *testing.T) {
 			` + save + `"cron_schedule":"@hourly","data":{"a":1,"b":2}} => already_exists key
 			trigger.pause {"key":"c/1"}
 			` + save + `"cron_schedule":"@daily","data":{"a":1,"b":2},"again":"refuse"} => ={"id":"$t","active":false}`,
+		"the timeline has it with its key, after other schedules": daily + `trigger.create {"name":"own","function":"hello","cron_schedule":"@monthly"}
+			run.timeline {} => {"rows":[{"trigger":{"name":"own"}},{"trigger":{"name":"hello"},"trigger_key":"c/1"}]}`,
 		"keep": daily + save + `"cron_schedule":"@hourly","again":"keep"} => ={"id":"$t","cron_schedule":"@daily"}`,
 		"replace resets absent fields": `calendar.create {"name":"days","closed":["sun"]}
 			` + save + `"again":"replace","name":"n","cron_schedule":"0 9 * * *","time_zone":"Europe/Berlin","calendar":"days","on_closed":"next","jitter":"1m","ends_at":"2001-01-01 00:00","retry":{"max_attempts":2},"data":{"a":1}} => {"id":"$t"}

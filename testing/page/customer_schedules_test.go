@@ -43,3 +43,27 @@ func TestTheSchedulesOfOneCustomerArePausedAndDeleted(t *testing.T) {
 		t.Errorf("the schedules are %v, want the two paused ones of customer 4", left)
 	}
 }
+
+func TestSchedulesWithOneNameAreToldApartByTheirKeys(t *testing.T) {
+	p, c := startNode(t)
+	createGreets(t, c)
+	for key, isActive := range map[string]bool{"customer/4/digest": true, "customer/42/digest": false} {
+		must(c.Triggers().Create(patient(t), api.TriggerInput{
+			Key: &key, Active: &isActive, CronSchedule: new("0 0 29 2 *"), Function: &api.RefInput{IDOrName: "greets"},
+		}))(t)
+	}
+
+	u := visit(t, p, "/")
+	u.sees("greets customer/4/digest")    // in the chart
+	u.sees("greets (customer/42/digest)") // among those that need attention
+
+	u.press("/")
+	u.fill("A name, a key, an id, an argument, a page or a topic", "customer/4/")
+	u.sees("greets (customer/4/digest)")
+	u.press("Enter")
+	u.sees("Ledger")
+
+	u.click("greets")
+	u.sees("What uses it")
+	u.sees("greets (customer/42/digest)")
+}

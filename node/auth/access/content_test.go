@@ -21,7 +21,7 @@ func TestEachFieldIsHarmlessOrContent(t *testing.T) {
 		"Hook": "subject subject_from id_from signature secret each vendor headers body_fields url note secret_note",
 		"Held": "group error", "Progress": "note", "GroupUse": "group", "LimitPaused": "group reason", "Backfill": "reason", "Applied": "sent stored",
 		"Ledger": "changes seal", "LedgerRow": "note doubt", "Settlement": "reason", "FunctionPaused": "reason", "Task": "signature",
-		"JobFailure": "title key error work_id doubt", "TimelineRunning": "title",
+		"JobFailure": "title key error work_id doubt", "TimelineRow": "trigger_key", "TimelineRunning": "title",
 		"LineageRow": "step error", "LineageOrigin": "subject",
 	}
 	for of, declared := range harmless() {

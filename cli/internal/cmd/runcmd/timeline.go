@@ -36,6 +36,9 @@ func runTimeline() cmdkit.Command {
 func printTimeline(s *cmdkit.Session, view api.TimelineView) error {
 	columns := []render.Column[api.TimelineRow]{
 		{Head: "NAME", Cell: func(r api.TimelineRow) string {
+			if r.TriggerKey != "" {
+				return r.Trigger.Name + " (" + r.TriggerKey + ")"
+			}
 			if r.Trigger.ID != "" {
 				return render.NameOrID(r.Trigger)
 			}

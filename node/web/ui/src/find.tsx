@@ -1,7 +1,7 @@
 // Ctrl K: find a page or a record by its name, its id, the beginning of its key, an argument, or any text, and search the manual.
 import type { ComponentChildren } from "preact"
 import { useState } from "preact/hooks"
-import type { Item, Meta, Page, Run } from "./api"
+import type { Item, Meta, Page, Run, Trigger } from "./api"
 import { type Hits, useArgumentHits, useNameHits } from "./find-jobs"
 import { useCanvasHit } from "./canvas-hit"
 import { JobStatusInline } from "./job-status"
@@ -11,7 +11,7 @@ import { addressOf, Dialog, When } from "./parts"
 import { go } from "./route"
 import { may, seesContents } from "./session"
 import { envelopeOf } from "./task-message"
-import { hiddenName, titleOf } from "./title"
+import { hiddenName, scheduleTitle, titleOf } from "./title"
 
 const places: [name: string, address: string, needs?: string][] = [
   ["New schedule", "/schedules?new=1", "trigger.create"], ["New function", "/functions?new=1", "function.create"], ["New scheduled item", "/items?new=1", "item.create"],
@@ -50,7 +50,7 @@ export function Find({ close }: { close: () => void }) {
   const words = text.trim()
   const input = words ? { name: words, limit: each, project: undefined } : undefined
   const found = [
-    ["Schedule", useAnswer<Page<Meta>>("trigger.list", input)],
+    ["Schedule", useAnswer<Page<Trigger>>("trigger.list", input)],
     ["Function", useAnswer<Page<Meta>>("function.list", input)],
     ["Automation", useAnswer<Page<Meta>>("automation.list", input)],
     ["Rule", useAnswer<Page<Meta>>("rule.list", input)],
@@ -63,6 +63,8 @@ export function Find({ close }: { close: () => void }) {
   const keyed = words && seesContents() ? { key: words.replace(/\*$/, "") + "*", limit: each, project: undefined } : undefined
   const items = useAnswer<Page<Item>>("item.list", keyed), runs = useAnswer<Page<Run>>("run.list", keyed && { ...keyed, brief: true })
   const withKey = [...items.value?.records ?? [], ...runs.value?.records.filter(run => run.source.kind !== "item") ?? []]
+  const schedules = useAnswer<Page<Trigger>>("trigger.list", keyed)
+  const isFoundByName = (t: Trigger) => found[0][1].value?.records.some(other => other.id === t.id)
   const canvas = useCanvasHit(words)
   const hits = useManualHits(words)
   const messages = items.value?.records.filter(item => item.name.startsWith(words) && envelopeOf(item.data)) ?? [] // by their task id
@@ -76,16 +78,18 @@ export function Find({ close }: { close: () => void }) {
     ...(canvas.name ? [["Open", canvas.name, canvas.address] as Result] : []),
     ...places.filter(([name, , needs]) => (!needs || may(needs)) && name.toLowerCase().includes(words.toLowerCase())).map(([name, to]): Result => ["Page", name, to]),
     ...found.flatMap(([kind, { value }]) => [
-      ...(value?.records ?? []).map((r): Result => [kind, r.name, addressOf(r.id)]),
+      ...(value?.records ?? []).map((r): Result => [kind, kind === "Schedule" ? scheduleTitle(r) : r.name, addressOf(r.id)]),
       ...restOf(value?.next, `More ${kind.toLowerCase()}s`, `/${kind.toLowerCase()}s${byName}`),
     ]),
+    ...(schedules.value?.records ?? []).filter(t => !isFoundByName(t)).map((t): Result => ["Schedule", scheduleTitle(t), addressOf(t.id)]),
+    ...keyed ? restOf(schedules.value?.next, `All schedules with the key ${keyed.key}`, "/schedules?key=" + encodeURIComponent(keyed.key)) : [],
     ...withName.map(r => resultOf(r, titleOf(r), addressOf(r.id))),
     ...restOf(allWithName.length > each || named.isCut && (withName.length || !named.hits.length), `All runs with ${words} in their name`, "/runs" + byName),
     ...messages.map(r => resultOf(r, `${r.name} · ${titleOf(r)}`)),
     ...withKey.filter(isOther).map(r => resultOf(r, `${r.key} · ${titleOf(r)}`, addressOf(r.id))),
     ...keyed ? restOf(items.value?.next || runs.value?.next, `All runs with the key ${keyed.key}`, "/runs?key=" + encodeURIComponent(keyed.key)) : [],
   ]
-  const isSearchingRecords = named.isPending || [...found.map(([, answer]) => answer), ...keyed ? [items, runs] : []].some(answer => !answer.value && !answer.error)
+  const isSearchingRecords = named.isPending || [...found.map(([, answer]) => answer), ...keyed ? [schedules, items, runs] : []].some(answer => !answer.value && !answer.error)
 
   // The manual responds first. If its hits were shown at once, Enter would open one in place of a record that is still on its way.
   const isSearching = !!words && (isSearchingRecords || canvas.isSearching || looksLikeData && withArgument.isPending)

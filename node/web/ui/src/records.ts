@@ -1675,6 +1675,7 @@ export interface TextMatch {
 
 export interface TimelineRow {
   trigger?: Ref
+  trigger_key?: string
   function?: Ref
   automation?: Ref
   past: TimelineRuns[]

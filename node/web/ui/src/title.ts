@@ -18,3 +18,6 @@ export const taskIDOf = (job: Titled & { key?: string; data?: Data }) => envelop
 
 /** The key, unless it is made of a task id. */
 export const keyOf = (job: Titled & { key?: string }) => hiddenName(job) && job.key?.startsWith(job.name + "/") ? undefined : job.key
+
+/** Many schedules with a key share one name. */
+export const scheduleTitle = ({ name, key }: { name: string; key?: string }) => key ? `${name} (${key})` : name

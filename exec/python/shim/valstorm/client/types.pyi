@@ -3610,6 +3610,8 @@ class TimelineRow(TypedDict):
     """TimelineRow is a schedule, or a function or an automation with its items and calls."""
     trigger: NotRequired[Ref]
     """the schedule of the row"""
+    trigger_key: NotRequired[str]
+    """the key of that schedule"""
     function: NotRequired[Ref]
     """the function of the row"""
     automation: NotRequired[Ref]
@@ -3675,7 +3677,7 @@ class TimelineView(TypedDict):
     step_ms: int
     """the length of an interval, in milliseconds"""
     rows: list[TimelineRow]
-    """the rows: first those with a run that is in progress or has failed, then those that start next"""
+    """the rows: first those with a run that is in progress or has failed, then those that start next. Other schedules with a key come last"""
     more: int
     """how many rows are left out"""
     runs: int

@@ -6,7 +6,7 @@ import { useSteady } from "../list"
 import { useAnswer, useReloading } from "../live"
 import { onDemand } from "../on-demand"
 import { Action, count, Empty, Hidden, hides, say, When } from "../parts"
-import { titleOf } from "../title"
+import { scheduleTitle, titleOf } from "../title"
 import { usePause } from "./history"
 import { askRunAgain } from "./runs-again"
 import { askResume } from "./schedule-actions"
@@ -61,7 +61,7 @@ export function Attention() {
 function PausedLine({ of: t }: { of: Trigger }) {
   const pause = usePause(t) ?? (t.modified_date === t.created_date ? { actor: t.created_by, time: t.created_date } : undefined) // it was created paused
   return <div class="line">
-    <a href={"/schedules/" + t.id} data-row>{t.name}</a><small>{pause && <When at={pause.time} away={false} seconds={false} />}</small>
+    <a href={"/schedules/" + t.id} data-row>{scheduleTitle(t)}</a><small>{pause && <When at={pause.time} away={false} seconds={false} />}</small>
     <small>paused{pause && ` by ${pause.actor}`}{t.paused_until && <> until <When at={t.paused_until} away={false} /></>}{t.pause_reason && `: “${t.pause_reason}”`}</small>
     <Action needs="trigger.resume" runsAs={t.running_user} act={() => askResume([t])}>Resume…</Action>
   </div>

@@ -6,6 +6,7 @@ import { Action, askToDelete, Change, count, Empty, ErrorNote, sentenceOf, useHe
 import type { Calendar } from "../records"
 import { place } from "../route"
 import { toInput } from "../time"
+import { scheduleTitle } from "../title"
 import { CalendarForm } from "./calendar-form"
 import { closedWords } from "./calendars"
 import { History } from "./history"
@@ -44,7 +45,7 @@ function Followers({ id }: { id: string }) {
   const answer = useAnswer<Page<Trigger>>("trigger.list", {}, [id], askAll) // each run changes a trigger, and the list may be long
   const triggers = answer.value?.records.filter(t => t.calendar?.id === id) ?? []
   return <div class="sheet pad"><h2>Schedules that follow it</h2>
-    {triggers.map(t => <div class="line" key={t.id}><a href={"/schedules/" + t.id} data-row>{t.name}</a><small>{t.active ? <When at={t.next_run} /> : "paused"}</small></div>)}
+    {triggers.map(t => <div class="line" key={t.id}><a href={"/schedules/" + t.id} data-row>{scheduleTitle(t)}</a><small>{t.active ? <When at={t.next_run} /> : "paused"}</small></div>)}
     {!triggers.length && <Empty answer={answer} what="">None yet. Choose the calendar in the form of a schedule.</Empty>}
   </div>
 }

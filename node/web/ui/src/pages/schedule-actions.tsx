@@ -7,13 +7,11 @@ import { Action, askFirst, askToDelete, count, type Fields, json, readData, paus
 import { go } from "../route"
 import { actsFor, changesData } from "../session"
 import { useShowMore } from "../show-more"
+import { scheduleTitle } from "../title"
 import { backfills } from "./schedule-backfill"
 
-/** Many schedules with a key share one name. */
-export const titleOf = (t: Trigger) => t.key ? `${t.name} (${t.key})` : t.name
-
 const one = (triggers: Trigger[]) => triggers.length === 1
-const named = (triggers: Trigger[]) => one(triggers) ? titleOf(triggers[0]!) : count(triggers.length, "schedule")
+const named = (triggers: Trigger[]) => one(triggers) ? scheduleTitle(triggers[0]!) : count(triggers.length, "schedule")
 const tell = (left: number) => say(`${count(left, "schedule")} to go…`)
 
 export const actsForAll = (triggers: Trigger[]) => triggers.every(t => actsFor(t.running_user))
@@ -75,7 +73,7 @@ export function askPause(triggers: Trigger[]): void {
 
 /** Shows whether a schedule is active. A click pauses or resumes it. */
 export function Switch({ trigger: t, shortcut }: { trigger: Trigger; shortcut?: string }) {
-  return <Action needs="trigger.pause" runsAs={t.active ? undefined : t.running_user} on={t.active} label={`${titleOf(t)} is active`} shortcut={shortcut} act={() => t.active ? askPause([t]) : askResume([t])} />
+  return <Action needs="trigger.pause" runsAs={t.active ? undefined : t.running_user} on={t.active} label={`${scheduleTitle(t)} is active`} shortcut={shortcut} act={() => t.active ? askPause([t]) : askResume([t])} />
 }
 
 /** Runs a schedule now with other data, once. */

@@ -33,7 +33,7 @@ function Was({ deletion }: { deletion: Event }) {
   const answer = useAnswer<Trigger>("audit.at", before(deletion))
   const t = answer.value
   if (!t) return <Empty answer={answer} what="such schedule" />
-  return <>{t.active ? "It runs again when it is due" : "It was paused, and stays so"}: <RefLink to={t.function ?? t.automation} />, <Words trigger={t} /></>
+  return <>{t.active ? "It runs again when it is due" : "It was paused, and stays so"}: <RefLink to={t.function ?? t.automation} />, <Words trigger={t} />{t.key && <>. Its key is <code>{t.key}</code>.</>}</>
 }
 
 export function DeletedSchedules() {

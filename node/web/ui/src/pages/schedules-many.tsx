@@ -13,8 +13,8 @@ const changes = {
 }
 type Verb = keyof typeof changes
 
-const inWords = ({ key, where = {}, function: of }: Filters) =>
-  [key && `key ${key}`, ...Object.entries(where).map(([path, value]) => `${path}=${value}`), of && "one function"].filter(Boolean).join(", ")
+const inWords = ({ project, key, where = {}, function: of }: Filters & { project?: string }) =>
+  [project && `project ${project}`, key && `key ${key}`, ...Object.entries(where).map(([path, value]) => `${path}=${value}`), of && "one function"].filter(Boolean).join(", ")
 
 async function askChange(verb: Verb, chosen: Filters): Promise<void> {
   const filters = withPageProject(chosen)

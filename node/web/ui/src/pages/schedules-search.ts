@@ -26,21 +26,25 @@ function readSearch(text: string) {
   for (const word of text.split(/\s+/).filter(Boolean)) {
     const [, path, value] = /^([^=]+)=(.+)$/.exec(word) ?? []
     if (path && value && seesContents()) where[path] = value
-    else words.push(word.toLowerCase())
+    else words.push(word)
   }
   return { words, where }
 }
 
 /** total is the number of the schedules that match the filters, if some of them are not loaded. */
 export function useSchedules() {
-  const { words, where } = readSearch(place.value.query.get("name") ?? "")
+  const { words: typed, where } = readSearch(place.value.query.get("name") ?? "")
+  const words = typed.map(word => word.toLowerCase())
   const filters: Filters = { ...filtersOf("function", "key"), ...(Object.keys(where).length > 0 && { where }) }
 
   const answer = useAnswer<Page<Trigger>>("trigger.list", filters, ["trigger", "run"], askNewest)
   const isPart = !!answer.value?.next
   const total = useAnswer<{ count: number }>("trigger.count", isPart ? filters : undefined, ["trigger"]).value?.count
-  const named = useAnswer<Page<Trigger>>("trigger.list", isPart && words.length ? { ...filters, name: words.join(" ") } : undefined, ["trigger", "run"], askNewest)
+  const search = words.includes("paused") ? { active: false } : { name: words.join(" ") }
+  const found = useAnswer<Page<Trigger>>("trigger.list", isPart && words.length ? { ...filters, ...search } : undefined, ["trigger", "run"], askNewest)
+  const mayBeKey = isPart && typed.length === 1 && !filters.key && seesContents()
+  const keyed = useAnswer<Page<Trigger>>("trigger.list", mayBeKey ? { ...filters, key: typed[0] + "*" } : undefined, ["trigger", "run"], askNewest)
 
-  const loaded = [...answer.value?.records ?? [], ...named.value?.records ?? []]
+  const loaded = [answer, found, keyed].flatMap(part => part.value?.records ?? [])
   return { answer, all: [...new Map(loaded.map(t => [t.id, t])).values()], filters, words, total }
 }

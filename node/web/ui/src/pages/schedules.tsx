@@ -8,9 +8,10 @@ import type { FailuresView } from "../records"
 import { go, place, setQuery, useHere } from "../route"
 import { may, seesContents } from "../session"
 import { age, moment } from "../time"
+import { scheduleTitle } from "../title"
 import { cityOf, shownZone } from "../zones"
 import { HeldBriefly, useHeld } from "./held"
-import { actsForAll, askPause, askResume, askRun, behind, resumable, Switch, titleOf } from "./schedule-actions"
+import { actsForAll, askPause, askResume, askRun, behind, resumable, Switch } from "./schedule-actions"
 import { backfills } from "./schedule-backfill"
 import { ScheduleForm } from "./schedule-form"
 import { Words } from "./schedule-words"
@@ -125,7 +126,7 @@ function Rows({ triggers, selection, failing }: { triggers: Trigger[]; selection
     <td class="less"><Strip runs={known.current[t.id] ?? []} /></td>
     <td><Next trigger={t} last={known.current[t.id]?.[0]} />{backfills(t) && <div><small>backfill: {t.backfill!.ended.toLocaleString("en")} of {count(t.backfill!.count, "run")}</small></div>}<LastWaits last={known.current[t.id]?.[0]} /></td>
     <td><Switch trigger={t} shortcut={keys ? "p" : undefined} /></td>
-    <td class="less"><Action needs="trigger.run" runsAs={t.running_user} label={`Run ${titleOf(t)} now`} shortcut={keys ? "r" : undefined} act={() => askRun([t])}>Run…</Action></td>
+    <td class="less"><Action needs="trigger.run" runsAs={t.running_user} label={`Run ${scheduleTitle(t)} now`} shortcut={keys ? "r" : undefined} act={() => askRun([t])}>Run…</Action></td>
   </tr>)}</tbody>
 }
 

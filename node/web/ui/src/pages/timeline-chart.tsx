@@ -64,6 +64,7 @@ export function Chart({ timeline: t }: { timeline: TimelineView }) {
       return <div class="row" key={of.id}>
         <a href={row.trigger ? "/schedules/" + of.id : "/items?function=" + of.id} data-row>
           {of.name || "deleted"}
+          {row.trigger_key && <small> {row.trigger_key}</small>}
           {hasNamesake && <small> items, manual runs</small>}
           {lateSince && <small class="late whole"> {row.late!.toLocaleString("en")} late</small>}
           {isBehind(row, t.now) && <small class="late whole"> {age(+new Date(t.now) - +new Date(row.next!))} behind</small>}

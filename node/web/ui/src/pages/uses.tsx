@@ -6,6 +6,7 @@ import { useAnswer } from "../live"
 import { Action, addressOf, count, Dialog, Empty, Field, type Fields, Form, InputField, say, When } from "../parts"
 import type { FunctionCaller } from "../records"
 import { actsFor, may } from "../session"
+import { scheduleTitle } from "../title"
 import { CallerLines, useCallers } from "./callers"
 import { untilDone } from "./items-many"
 import { resume } from "./schedule-actions"
@@ -56,14 +57,15 @@ export function UsedBy({ f, referrers }: { f: Meta; referrers?: Referrers }) {
   const { schedules = 0, items: counted } = useCounts(f.id, ["item"]), items = counted ?? 0
   const [open, setOpen] = useState<"" | "pause" | "resume">("")
   const records = triggers.value?.records ?? [], { rules: own, automations, callers } = running(f.id, referrers)
+  const isCut = schedules > records.length
   return <div class="sheet pad later">
     <h2>What uses it</h2>
     {records.map(t => <div class="line" key={t.id}>
-      <a href={"/schedules/" + t.id} data-row>{t.name}</a>
+      <a href={"/schedules/" + t.id} data-row>{scheduleTitle(t)}</a>
       <small>{t.active ? <When at={t.next_run} /> : "paused"}</small>
       <small>{t.words ?? t.cron_schedule}</small>
     </div>)}
-    {schedules > records.length && <p><a class="text" href={"/schedules?function=" + f.id}>All {count(schedules, "schedule")}</a></p>}
+    {isCut && <p><a class="text" href={"/schedules?function=" + f.id}>All {count(schedules, "schedule")}</a></p>}
     {own.map(rule => <div class="line" key={rule.id}><a href={"/rules/" + rule.id} data-row>{rule.name}</a><small>{rule.active ? "rule" : "paused rule"}</small></div>)}
     {automations.map(a => <div class="line" key={a.id}><a href={"/automations/" + a.id} data-row>{a.name}</a><small>automation</small></div>)}
     <CallerLines callers={callers} />
@@ -71,8 +73,8 @@ export function UsedBy({ f, referrers }: { f: Meta; referrers?: Referrers }) {
     <div class="line"><a href={"/runs?function=" + f.id} data-row>Its runs</a></div>
     {may("audit.events") && <div class="line"><a href={"/audit?id=" + f.id} data-row>Its history</a></div>}
     <p class="buttons">
-      {(records.some(t => t.active) || items > 0) && <Action needs="trigger.pause" act={() => setOpen("pause")}>Pause all that use it…</Action>}
-      {records.some(t => !t.active && actsFor(t.running_user)) && <Action needs="trigger.resume" act={() => setOpen("resume")}>Resume what is paused…</Action>}
+      {(isCut || records.some(t => t.active) || items > 0) && <Action needs="trigger.pause" act={() => setOpen("pause")}>Pause all that use it…</Action>}
+      {(isCut || records.some(t => !t.active && actsFor(t.running_user))) && <Action needs="trigger.resume" act={() => setOpen("resume")}>Resume what is paused…</Action>}
       {may("trigger.create") && <a class="text" href={"/schedules?new=1&function=" + f.id}>Schedule it</a>}
     </p>
     {open === "pause" && <PauseAll f={f} rules={own.some(rule => rule.active)} items={items} close={() => setOpen("")} />}
@@ -119,7 +121,7 @@ function ResumeAll({ f, close }: { f: Meta; close: () => void }) {
   return <Dialog title={`Resume schedules of ${f.name}`} close={close}>
     {paused.length
       ? <Form manual="schedules#pause-and-resume" send={send} submit="Resume" close={close}>{() => paused.map(t => <p key={t.id}>
-        <label><input type="checkbox" name={t.id} defaultChecked={why(t) === why(paused[0])} /> {t.name} <small>paused <When at={t.modified_date} away={false} /> {why(t)}</small></label>
+        <label><input type="checkbox" name={t.id} defaultChecked={why(t) === why(paused[0])} /> {scheduleTitle(t)} <small>paused <When at={t.modified_date} away={false} /> {why(t)}</small></label>
       </p>)}</Form>
       : <Empty answer={answer} what="paused schedules" />}
   </Dialog>
