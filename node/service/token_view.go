@@ -53,7 +53,8 @@ func (ch *changer) visibleToToken(ctx context.Context, r *request, answer any, e
 		return answer, err
 	}
 
-	v := tokenView{ctx: ctx, changer: ch, r: r}
+	readLatest := func(view func(*projection.State)) error { return ch.scheduler.Read(ctx, view) }
+	v := tokenView{changer: ch, r: r, readLatest: readLatest}
 	operation := r.operation()
 	switch {
 	case err != nil && !v.may("run.get"):
@@ -79,9 +80,10 @@ func (ch *changer) visibleToToken(ctx context.Context, r *request, answer any, e
 
 // tokenView shows the records of a response to the narrowed token of its request.
 type tokenView struct {
-	ctx     context.Context // of the request
 	changer *changer
 	r       *request
+	// readLatest views the state once it has all that the leader has stored, within the request's deadline.
+	readLatest func(view func(*projection.State)) error
 }
 
 func (v tokenView) may(operation string) bool { return slices.Contains(*v.r.token.Only, operation) }
@@ -134,7 +136,7 @@ func (v tokenView) checkFunction(typed any) error {
 
 	err := v.changer.scheduler.Look(check)
 	if err == nil && refusal != nil { // this node may not know yet what the leader has allowed
-		err = v.changer.scheduler.Read(v.ctx, check)
+		err = v.readLatest(check)
 	}
 	if err != nil {
 		return api.Errorf(api.Timeout, "", "the request was carried out, but its result cannot be read yet: repeat the request with the same id")

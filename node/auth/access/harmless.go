@@ -23,9 +23,8 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[eventlog.Trace]():   "traceparent",             // a caller may put any text into tracestate
 		reflect.TypeFor[api.Counted]():      "count next searched history_since",
 
-		reflect.TypeFor[api.User]():     meta + "first_name last_name is_superuser",
-		reflect.TypeFor[api.Projects](): "projects",
-		reflect.TypeFor[api.Roles]():    "roles",
+		reflect.TypeFor[api.User]():  meta + "first_name last_name is_superuser",
+		reflect.TypeFor[api.Roles](): "roles",
 
 		reflect.TypeFor[api.Function](): meta + owned + `description version timeout memory_limit retry retry_on no_retry_on confidential on_failure on_executor_loss pool isolation
 			keep_worker runs_per_worker kill_after slots sandbox cpu_limit process_limit file_limit file_size_limit output_limit advice paused task built_in`,
@@ -158,6 +157,7 @@ func harmlessInStatus() map[reflect.Type]string {
 	return map[reflect.Type]string{
 		reflect.TypeFor[api.ClusterStatus](): `node partial problems problem_kinds notes leader nodes removed external_nats executors
 			more_executors stream history items limits hold drained last_backup closed insecure without_token`,
+		reflect.TypeFor[api.Projects]():      "projects",
 		reflect.TypeFor[api.Tokenless]():     "node door host name last connected",
 		reflect.TypeFor[api.NodeStatus]():    "name role alive partitions nats raft http version tzdata clock_offset_ms fsync_ms disk_slow",
 		reflect.TypeFor[api.ExecStatus]():    executor,

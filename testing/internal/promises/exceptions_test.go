@@ -25,6 +25,12 @@ func exceptions() map[string][]exception {
 			old:         "belfry run retry --key backup --wait",
 			new:         "belfry run retry --key backup --repeat --wait",
 			wrongResult: "A plain rerun repeated the work of a completed run.",
+		}, {
+			test:        "TestTheManualOfTheWheel/mypy_finds_the_mistakes_and_no_others",
+			file:        "testing/cluster/testdata/typed_client.py",
+			old:         `belfry.item.create(function="triple")  # type: ignore[call-arg]`,
+			new:         `belfry.item.create(function="triple")`,
+			wrongResult: "The types reported an item with only its function as a mistake. That request is valid now.",
 		}},
 	}
 }
