@@ -1,1 +1,0 @@
-import{a as d}from"./chunk-F547QZ4V.js";function h({children:n}){return d("dl",{class:"facts sheet pad"},n)}function b({label:n,wide:i,children:o}){return o?d("div",{class:i?"wide":void 0},d("dt",null,n)," ",d("dd",null,o)):null}export{h as a,b};

@@ -1,1 +1,0 @@
-import{a as r,m as o,n as s}from"./chunk-F547QZ4V.js";function g({user:t}){return!s()||o(t)?null:r("p",{class:"soft"},"It runs as ",t.id,", so you can stop it, but not start or change it. For that, ask a superuser for the role maintainer.")}export{g as a};

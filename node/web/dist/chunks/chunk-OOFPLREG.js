@@ -1,0 +1,1 @@
+import{M as n,a as s,ma as i,na as e}from"./chunk-UD3UIALJ.js";function j({run:t}){if(!t.started_date)return s("span",{class:"soft"},"\u2013");let a=t.status==="Processing"||!!t.waiting,o=a?n.value:+new Date(t.finished_date??t.started_date);return s("span",{class:a?"busy":""},(a?e:i)(o-+new Date(t.started_date)))}export{j as a};

@@ -1,0 +1,1 @@
+import{a as r,x as o,y as s}from"./chunk-UD3UIALJ.js";function g({user:t}){return!s()||o(t)?null:r("p",{class:"soft"},"It runs as ",t.id,", so you can stop it, but not start or change it. For that, ask a superuser for the role maintainer.")}export{g as a};

@@ -1,1 +1,0 @@
-import{u as t}from"./chunk-F547QZ4V.js";var R={};function T({id:s},o,n,r){let e={id:s,data:o,...r&&{data_of:r}};return n===void 0?t("function.run",{...e,try:!0}):t("function.run_draft",{...e,code:n})}export{R as a,T as b};

@@ -1,1 +1,0 @@
-import"./chunk-F547QZ4V.js";

@@ -1,0 +1,1 @@
+import"./chunk-UD3UIALJ.js";
