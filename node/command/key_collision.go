@@ -29,7 +29,8 @@ func collisionOf(state *projection.State, open *projection.Job, target string) *
 		return nil
 	}
 
-	had, asked := state.Target(open), state.Target(&projection.Job{Target: target})
+	had := state.Target(open)
+	asked := state.Target(&projection.Job{Target: target})
 	if had == nil || asked == nil || isAliasOf(state, had, asked) || isAliasOf(state, asked, had) {
 		return nil
 	}
@@ -48,7 +49,8 @@ func (c *collision) crossesProjects() bool {
 		return false
 	}
 
-	had, asked := access.ProjectOf(c.had), access.ProjectOf(c.asked)
+	had := access.ProjectOf(c.had)
+	asked := access.ProjectOf(c.asked)
 	return had != "" && asked != "" && had != asked
 }
 

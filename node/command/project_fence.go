@@ -9,7 +9,7 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// decideInProject is Decide for a request that names a project. What the command changes must be in that project before
+// decideInProject is Decide for a request that names a project. The changed record must be in that project before
 // the change and after it.
 func (by By) decideInProject(state *projection.State, c Command) (events []eventlog.Event, err error) {
 	if err := by.checkBefore(state, c); err != nil {

@@ -129,7 +129,8 @@ func (c Create) triggerReplacement(state *projection.State, t *projection.Trigge
 
 // triggerDifferences names the fields in which two drafts of a trigger differ. It changes neither.
 func (by By) triggerDifferences(old, next *triggerDraft, creator string) []string {
-	a, b := old.copy(), next.copy()
+	a := old.copy()
+	b := next.copy()
 	a.normalize(creator)
 	b.normalize(creator)
 

@@ -16,7 +16,7 @@ import (
 func (rd *Reader) triggerByKey(ctx context.Context, by Caller, key string) (string, error) {
 	id := api.TriggerID(key)
 
-	exists, isDeleted := false, false
+	var exists, isDeleted bool
 	err := rd.Read(ctx, by, func(st *projection.State) {
 		t := st.Trigger(id)
 		exists = t != nil && t.Key == key
