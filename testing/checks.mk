@@ -9,14 +9,15 @@ CHECKS_BUSY := programs page effects libraries jobs promises race-packages race-
 CHECKS_WAITING := chaos-short kubernetes
 CHECKS_COMPUTING := sim-short modules lint
 
-# make check sets SELECTED to what .ci/select prints: targets, changed packages, and files of testing/cluster.
+# make check sets SELECTED to what .ci/select prints: targets, packages, and files of testing/cluster. "./..." is all packages.
 SELECTED := all
 ALL := $(filter all,$(SELECTED))
+ALL_PACKAGES := $(filter all ./...,$(SELECTED))
 CHANGED := $(filter ./%,$(SELECTED))
 selected = $(if $(ALL),$(1),$(filter $(SELECTED),$(1)))
 # $(call among,PACKAGES) are the selected ones of these packages, and $(call beside,PACKAGES) are the other selected packages.
-among = $(if $(ALL),$(1),$(filter $(1:/...=) $(subst /...,/%,$(1)),$(CHANGED)))
-beside = $(if $(ALL),$(call all-but,$(1)),$(filter-out $(call among,$(1)),$(CHANGED)))
+among = $(if $(ALL_PACKAGES),$(1),$(filter $(1:/...=) $(subst /...,/%,$(1)),$(CHANGED)))
+beside = $(if $(ALL_PACKAGES),$(call all-but,$(1)),$(filter-out $(call among,$(1)),$(CHANGED)))
 # $(call on,PACKAGES,COMMAND) runs the command with the packages, if there are any.
 on = $(if $(1),$(2) $(1),@true)
 

@@ -4,7 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
-  workflow_dispatch: # has no base, so it runs everything
+  workflow_dispatch: # runs everything
 
 permissions:
   contents: read
@@ -31,4 +31,4 @@ jobs:
       - run: git config --system --add safe.directory '*'
       - run: bash .ci/run
         env:
-          CHECK_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+          CHECK_BASE: ${{ github.event.pull_request.base.sha || github.event.before || 'all' }}

@@ -74,10 +74,9 @@ func TestAnUnclearChangeRunsEverything(t *testing.T) {
 	t.Parallel()
 	const change = "echo >>README.md; "
 	for name, command := range map[string]string{
-		"no change":              "true",
+		"a request":              "export CHECK_BASE=all",
 		"no git":                 change + "rm -rf .git",
 		"a shallow clone":        `git clone -q --depth 1 "file://$PWD" copy; cd copy; ` + change + "true",
-		"no upstream branch":     change + "git branch --unset-upstream",
 		"a base that is missing": change + "export CHECK_BASE=" + strings.Repeat("0", 40),
 		"an unknown path":        change + "touch node/new.go",
 		"a similar folder":       "mkdir node/website; touch node/website/a.go",
@@ -87,6 +86,34 @@ func TestAnUnclearChangeRunsEverything(t *testing.T) {
 		if got := newClone(t)(command + "; .ci/select"); got != "all\n" {
 			t.Errorf("%s: got %q, want all", name, got)
 		}
+	}
+}
+
+func TestWithoutABaseTwoCommitsRunAllSuites(t *testing.T) {
+	t.Parallel()
+	for name, command := range map[string]string{
+		"no change":          "true",
+		"no upstream branch": "echo >>README.md; git branch --unset-upstream",
+	} {
+		run := newClone(t)
+		run(command)
+
+		for _, want := range []string{
+			"page programs ./... new tour",
+			"access storage long-packages race-packages race-simulated programs ./... door_roles new restore tour",
+		} {
+			wantSelection(t, name, run(".ci/select"), want)
+			run("git commit -qm next --allow-empty; git branch -qf main")
+		}
+	}
+}
+
+// wantSelection compares what .ci/select has printed, apart from the suites that always run.
+func wantSelection(t *testing.T, name, out, want string) {
+	t.Helper()
+	got := strings.NewReplacer("testing/cluster/", "", "_test.go", "", "\n", "").Replace(out)
+	if want = "lint modules jobs promises guides old-data " + want; got != want {
+		t.Errorf("%s: got %q, want %q", name, got, want)
 	}
 }
 
@@ -129,12 +156,7 @@ func TestEachCommitRunsTheNextUnchangedSuite(t *testing.T) {
 	run("echo >>README.md")
 
 	for _, want := range []string{"storage programs new restore tour", "page programs new tour", "access programs door_roles new tour"} {
-		out := run("git commit -qam next --allow-empty; .ci/select")
-
-		got := strings.NewReplacer("testing/cluster/", "", "_test.go", "", "\n", "").Replace(out)
-		if want = "lint modules jobs promises guides old-data " + want; got != want {
-			t.Errorf("got %q, want %q", got, want)
-		}
+		wantSelection(t, "the next commit", run("git commit -qam next --allow-empty; .ci/select"), want)
 	}
 }
 
